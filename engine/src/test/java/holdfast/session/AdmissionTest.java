@@ -109,7 +109,14 @@ final class AdmissionTest {
     void asManyLoginsAreBegunAsTheMachineBears() {
         // 0.2 s on the way, and 300 a second: 60 at the same time are enough.
         assertThat(settled(300, 0.2)).isBetween(45.0, 200.0);
-        assertThat(settled(20, 0.2)).isBetween(8.0, 20.0);
+        // 20 a second: nobody waits for his login longer than three seconds.
+        assertThat(settled(20, 0.2)).isBetween(8.0, 60.0);
+        assertThat(settled(4, 0.2)).isBetween(8.0, 12.0);
+    }
+
+    @Test
+    void theMembersOfAClusterAreAskedAllAtOnce() throws Exception {
+        assertThat(fill(new Admission(500, now::get))).hasSize(32);
     }
 
     @Test
