@@ -17,6 +17,9 @@ final class AlikeAnswers {
     /** Of so many answers to a probe it is known at a time. */
     private static final int KEPT = 8;
 
+    /** A fix makes probes anew for each proof, and nobody asks for those again. */
+    private static final int PROBES = 256;
+
     private final IdentityHashMap<Probe.Command<?>, Map<Output, Reading<?>>> latest = new IdentityHashMap<>();
 
     /**
@@ -27,6 +30,9 @@ final class AlikeAnswers {
     <T> Reading<T> once(Probe.Command<T> probe, Output answer, Supplier<Reading<T>> understand) {
         Map<Output, Reading<?>> known;
         synchronized (latest) {
+            if (latest.size() >= PROBES) {
+                latest.clear();
+            }
             known = latest.computeIfAbsent(probe, first -> new LinkedHashMap<>(2 * KEPT, 0.75f, true));
         }
         synchronized (known) {

@@ -50,4 +50,15 @@ final class AlikeAnswersTest {
         ask(probe, new Output(0, "answer 0", ""));
         assertThat(understood).hasValue(101);
     }
+
+    @Test
+    void probesThatAreMadeAnewAreForgotten() {
+        Probe.Command<String> first = probe("one");
+        ask(first, new Output(0, "a", ""));
+        for (int i = 0; i < 300; i++) {
+            ask(probe("one"), new Output(0, "a", ""));
+        }
+        ask(first, new Output(0, "a", ""));
+        assertThat(understood).hasValue(302);
+    }
 }
