@@ -8,13 +8,10 @@ import holdfast.probe.Sections;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The kernel's rules for incoming packets, as its own tools list them.
- *
- * @param sections what {@code rules.pl} prints
- */
-public record KernelRules(Sections sections) {
+/** The kernel's rules for incoming packets, as its own tools list them. */
+public final class KernelRules {
 
     public static final Probe<KernelRules> PROBE = Probe.command(
             "firewall.rules",
@@ -22,13 +19,24 @@ public record KernelRules(Sections sections) {
             Duration.ofSeconds(10),
             output -> new KernelRules(Sections.parse(output.stdout()).finished()));
 
-    public KernelRules {
+    private final Sections sections;
+
+    /** Several checks ask for it, and others do not. */
+    private volatile @Nullable Reading<PacketFilter> filter;
+
+    private KernelRules(Sections sections) {
+        this.sections = sections;
         // These are always asked for.
         for (String name : List.of("sockets", "addresses", "routes")) {
             if (sections.section(name).isEmpty()) {
                 throw new IllegalArgumentException("the answers about the kernel's rules are not complete");
             }
         }
+    }
+
+    /** What {@code rules.pl} printed. */
+    public Sections sections() {
+        return sections;
     }
 
     /** An address that others can reach, on another interface than the loopback. */
@@ -60,7 +68,12 @@ public record KernelRules(Sections sections) {
 
     /** All of it as one answer to who can open which connection. */
     public Reading<PacketFilter> understood() {
-        return PacketFilter.of(sections);
+        Reading<PacketFilter> made = filter;
+        if (made == null) {
+            made = PacketFilter.of(sections);
+            filter = made;
+        }
+        return made.then(known -> Reading.known(known.unasked()));
     }
 
     /** Where the machine's guests are plugged in. */

@@ -48,6 +48,11 @@ public final class PacketFilter {
         this.sockets = List.copyOf(sockets);
     }
 
+    /** The same for another one's questions: what was asked of this one does not count against them. */
+    PacketFilter unasked() {
+        return new PacketFilter(lists, interfaces, sockets, proxies, logins);
+    }
+
     static Reading<PacketFilter> of(Sections sections) {
         return sections.text("addresses")
                 .then(addresses -> sections.text("ways")

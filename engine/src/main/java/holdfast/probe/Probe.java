@@ -138,13 +138,16 @@ public sealed interface Probe<T> {
 
     /** A command whose output is parsed only when it exits with 0. */
     static <T> Probe<T> command(String name, String command, Duration limit, Function<Output, T> parse) {
-        return any(
-                name,
-                command,
-                limit,
-                output -> output.ok()
+        // A record, so that two probes that were made of the same are equal.
+        record IfOk<T>(String name, Function<Output, T> parse) implements Function<Output, Reading<T>> {
+            @Override
+            public Reading<T> apply(Output output) {
+                return output.ok()
                         ? Reading.known(parse.apply(output))
-                        : Reading.unknown("%s: %s", name, output.complaint()));
+                        : Reading.unknown("%s: %s", name, output.complaint());
+            }
+        }
+        return any(name, command, limit, new IfOk<>(name, parse));
     }
 
     /** A command whose exit status the parser understands. */

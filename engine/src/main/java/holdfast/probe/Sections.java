@@ -3,7 +3,6 @@ package holdfast.probe;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * Several small answers in one output, so that one process on the node serves where five would: each begins
@@ -28,8 +27,6 @@ public record Sections(Map<String, Section> all) {
     /** The last line of a script whose answer must be whole: see {@link #finished}. */
     public static final String LAST = "section finished :\n";
 
-    private static final Pattern END = Pattern.compile("#= \\d{1,3}");
-
     /** The status of a {@code contents} section whose file does not exist. */
     public static final int ABSENT = 44;
 
@@ -53,22 +50,35 @@ public record Sections(Map<String, Section> all) {
     public static Sections parse(String text) {
         Map<String, Section> found = new LinkedHashMap<>();
         String name = null;
-        StringBuilder body = new StringBuilder();
-        for (String line : text.split("\n", -1)) {
-            if (name == null) {
-                if (line.startsWith("#: ")) {
-                    name = line.substring(3).strip();
-                    body.setLength(0);
-                }
-            } else if (line.startsWith("#= ") && END.matcher(line).matches()) {
+        int body = 0;
+        for (int start = 0, end; start < text.length(); start = end + 1) {
+            end = text.indexOf('\n', start);
+            end = end < 0 ? text.length() : end;
+            if (text.charAt(start) != '#') {
+                continue;
+            }
+            if (name == null && text.startsWith("#: ", start)) {
+                name = text.substring(start + 3, end).strip();
+                body = end + 1;
+            } else if (name != null && isEnd(text, start, end)) {
                 found.putIfAbsent(
-                        name, new Section(body.toString().stripTrailing(), Integer.parseInt(line.substring(3))));
+                        name,
+                        new Section(
+                                text.substring(body, start).stripTrailing(),
+                                Integer.parseInt(text, start + 3, end, 10)));
                 name = null;
-            } else {
-                body.append(line).append('\n');
             }
         }
         return new Sections(found);
+    }
+
+    /** Whether a line is the mark and a status of one to three digits. */
+    private static boolean isEnd(String text, int start, int end) {
+        boolean fits = text.startsWith("#= ", start) && end - start > 3 && end - start <= 6;
+        for (int at = start + 3; fits && at < end; at++) {
+            fits = text.charAt(at) >= '0' && text.charAt(at) <= '9';
+        }
+        return fits;
     }
 
     /**

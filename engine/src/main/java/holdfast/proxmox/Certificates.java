@@ -6,11 +6,10 @@ import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
 import holdfast.text.Cidr;
+import holdfast.text.Digests;
 import java.io.ByteArrayInputStream;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -49,8 +47,9 @@ public record Certificates(
 
     private static final Pattern OWN_FOLDER = Pattern.compile("nodes/([A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?)");
 
-    private static final Pattern PEM =
-            Pattern.compile("-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\s]{1,100000}?)-----END CERTIFICATE-----");
+    private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
+    private static final String END = "-----END CERTIFICATE-----";
+    private static final int LONGEST = 100_000;
 
     /** What {@link AcmeOrders} is read from, too: the command runs once for both. */
     static final String NAME = "proxmox.certificates";
@@ -129,12 +128,19 @@ public record Certificates(
     /** The same as they are. */
     static List<X509Certificate> chain(String text) {
         List<X509Certificate> found = new ArrayList<>();
-        Matcher block = PEM.matcher(text);
-        while (block.find() && found.size() < 10) {
+        for (int at = text.indexOf(BEGIN); at >= 0 && found.size() < 10; at = text.indexOf(BEGIN, at + 1)) {
+            int start = at + BEGIN.length();
+            int end = start;
+            while (end < text.length() && isBase64OrSpace(text.charAt(end))) {
+                end++;
+            }
+            if (end - start > LONGEST || !text.startsWith(END, end)) {
+                continue;
+            }
             try {
                 CertificateFactory factory = CertificateFactory.getInstance("X.509");
                 // The factory reads text byte by byte.
-                byte[] bytes = Base64.getMimeDecoder().decode(block.group(1));
+                byte[] bytes = Base64.getMimeDecoder().decode(text.substring(start, end));
                 if (factory.generateCertificate(new ByteArrayInputStream(bytes)) instanceof X509Certificate x509) {
                     found.add(x509);
                 }
@@ -143,6 +149,14 @@ public record Certificates(
             }
         }
         return found;
+    }
+
+    /** A pattern takes longer for this than to understand the certificate does. */
+    private static boolean isBase64OrSpace(char c) {
+        return (c >= 'a' && c <= 'z')
+                || (c >= 'A' && c <= 'Z')
+                || (c >= '0' && c <= '9')
+                || "+/= \t\n\u000b\f\r".indexOf(c) >= 0;
     }
 
     /**
@@ -189,19 +203,14 @@ public record Certificates(
                     }
                 });
             }
-            try {
-                byte[] digest = MessageDigest.getInstance("SHA-256").digest(x509.getEncoded());
-                return new Certificate(
-                        x509.getSubjectX500Principal().getName(),
-                        x509.getIssuerX500Principal().getName(),
-                        x509.getNotBefore().toInstant(),
-                        x509.getNotAfter().toInstant(),
-                        HexFormat.of().formatHex(digest),
-                        names,
-                        addresses);
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every JDK has SHA-256", e);
-            }
+            return new Certificate(
+                    x509.getSubjectX500Principal().getName(),
+                    x509.getIssuerX500Principal().getName(),
+                    x509.getNotBefore().toInstant(),
+                    x509.getNotAfter().toInstant(),
+                    Digests.sha256(x509.getEncoded()),
+                    names,
+                    addresses);
         }
 
         /**

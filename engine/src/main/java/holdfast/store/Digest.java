@@ -1,9 +1,9 @@
 package holdfast.store;
 
+import holdfast.text.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** A SHA-256 (FIPS 180-4) in a third of the memory that a text takes: a verification holds one for each finding. */
@@ -15,11 +15,7 @@ record Digest(long a, long b, long c, long d) {
 
     /** @return a digest that is to be fed */
     static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return Digests.newSha256();
     }
 
     /** Of what this was fed; it can be fed anew afterwards. */

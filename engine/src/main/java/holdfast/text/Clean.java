@@ -33,6 +33,9 @@ public final class Clean {
     }
 
     private static String clean(String text, boolean severalLines) {
+        if (isPrintableAscii(text)) {
+            return text;
+        }
         StringBuilder out = new StringBuilder(text.length());
         int next;
         for (int at = 0; at < text.length(); at = next) {
@@ -47,6 +50,15 @@ public final class Clean {
             }
         }
         return out.toString();
+    }
+
+    private static boolean isPrintableAscii(String text) {
+        for (int at = 0; at < text.length(); at++) {
+            if (text.charAt(at) < ' ' || text.charAt(at) > '~') {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

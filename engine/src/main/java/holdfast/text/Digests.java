@@ -12,7 +12,27 @@ import java.util.HexFormat;
 /** SHA-256 (FIPS 180-4) as 64 lower-case hexadecimal digits. */
 public final class Digests {
 
+    /** To copy one takes a fraction of looking for its provider, which a scan would do a hundred times for each node. */
+    private static final MessageDigest UNUSED = lookedUp();
+
     private Digests() {}
+
+    private static MessageDigest lookedUp() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    /** One that is to be fed. */
+    public static MessageDigest newSha256() {
+        try {
+            return (MessageDigest) UNUSED.clone();
+        } catch (CloneNotSupportedException e) {
+            return lookedUp();
+        }
+    }
 
     /** Of a text in UTF-8. */
     public static String sha256(String text) {
@@ -21,21 +41,13 @@ public final class Digests {
 
     /** Of what a stream has left. */
     public static String sha256(InputStream bytes) throws IOException {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            bytes.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        MessageDigest digest = newSha256();
+        bytes.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        return HexFormat.of().formatHex(digest.digest());
     }
 
     /** Of bytes. */
     public static String sha256(byte[] bytes) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(newSha256().digest(bytes));
     }
 }

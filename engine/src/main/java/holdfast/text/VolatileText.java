@@ -42,7 +42,7 @@ public final class VolatileText {
 
     /** The text with an ellipsis for each measurement: the same for two texts that differ in nothing else. */
     public static String comparisonText(String text) {
-        return plain(MARKED.matcher(text).replaceAll("…"));
+        return plain(text.indexOf(BEGIN) < 0 ? text : MARKED.matcher(text).replaceAll("…"));
     }
 
     /** Without any mark, whoever made it. */
