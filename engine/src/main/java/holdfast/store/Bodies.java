@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Bodies {
 
     /** How many bytes are kept at hand. */
-    private static final long LIMIT = 24 << 20;
+    private static final long LIMIT = 8 << 20;
 
     private final Connection connection;
     private final Map<Integer, byte[]> bodies = new LinkedHashMap<>(1024, 0.75f, true);

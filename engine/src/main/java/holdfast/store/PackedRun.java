@@ -34,14 +34,14 @@ final class PackedRun {
     /** One text of a report; nothing that is longer was written by us. */
     private static final int LONGEST = 32 << 20;
 
-    private final Map<String, Finding> findings = new HashMap<>();
+    private final Map<Digest, Finding> findings = new HashMap<>();
 
     static byte[] pack(Run run) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Deflater fast = new Deflater(Deflater.BEST_SPEED);
         try (DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(bytes, fast, 1 << 14))) {
             text(out, JsonParts.head(run));
-            Map<String, Integer> numbers = new HashMap<>();
+            Map<Finding, Integer> numbers = new HashMap<>();
             for (NodeResult node : run.nodes()) {
                 out.writeByte(NODE);
                 text(out, JsonParts.node(node));
@@ -62,15 +62,14 @@ final class PackedRun {
         return bytes.toByteArray();
     }
 
-    private static void findings(DataOutputStream out, List<Finding> findings, Map<String, Integer> numbers)
+    private static void findings(DataOutputStream out, List<Finding> findings, Map<Finding, Integer> numbers)
             throws IOException {
         out.writeInt(findings.size());
         for (Finding finding : findings) {
-            String json = JsonParts.finding(finding);
-            Integer known = numbers.putIfAbsent(json, numbers.size());
+            Integer known = numbers.putIfAbsent(finding, numbers.size());
             out.writeInt(known == null ? numbers.size() - 1 : known);
             if (known == null) {
-                text(out, json);
+                text(out, JsonParts.finding(finding));
             }
         }
     }
@@ -109,10 +108,11 @@ final class PackedRun {
             int number = in.readInt();
             if (number == numbered.size()) {
                 String json = text(in);
-                Finding finding = findings.get(json);
+                Digest digest = Digest.of(json.getBytes(StandardCharsets.UTF_8));
+                Finding finding = findings.get(digest);
                 if (finding == null) {
                     finding = JsonReader.finding(json);
-                    findings.put(json, finding);
+                    findings.put(digest, finding);
                 }
                 numbered.add(finding);
             }

@@ -29,6 +29,9 @@ final class RunWriter implements AutoCloseable {
     /** Of how many nodes and clusters it is looked up at once what they said before: a large fleet's is not in memory whole. */
     private static final int SUBJECTS = 200;
 
+    /** What so many say is kept whole, once: as many patches take more room, and each is applied again by every later run. */
+    private static final int SHARED = 16;
+
     private final Connection connection;
     private final Database database;
     private final long seq;
@@ -41,6 +44,8 @@ final class RunWriter implements AutoCloseable {
     private final Map<Digest, Integer> known = new HashMap<>();
     private final Map<Digest, Integer> likenesses = new HashMap<>();
     private final List<Pending> pending = new ArrayList<>();
+    /** A text that many slots wait for is made once. */
+    private final Map<Digest, Pending> firstPending = new HashMap<>();
     /** Nodes that say the same often share it. */
     private final IdentityHashMap<Finding, Digest> digests = new IdentityHashMap<>();
 
@@ -179,11 +184,10 @@ final class RunWriter implements AutoCloseable {
         if (now != null && now.patch != null && Digest.of(applied(now)).equals(digest)) {
             return;
         }
-        pending.add(new Pending(
-                now != null ? now.slot : newSlots.computeIfAbsent(place, unused -> ++lastSlot),
-                digest,
-                likeness.get(),
-                text.get()));
+        int slot = now != null ? now.slot : newSlots.computeIfAbsent(place, unused -> ++lastSlot);
+        Pending same =
+                firstPending.computeIfAbsent(digest, first -> new Pending(slot, digest, likeness.get(), text.get()));
+        pending.add(new Pending(slot, digest, same.likeness, same.text));
     }
 
     private byte[] applied(Held now) throws SQLException, StoreException {
@@ -212,6 +216,8 @@ final class RunWriter implements AutoCloseable {
         }
         newSlots.clear();
         lookUp();
+        Map<Digest, Integer> often = new HashMap<>();
+        pending.forEach(one -> often.merge(one.digest, 1, Integer::sum));
         try (PreparedStatement content = connection.prepareStatement(
                         "INSERT INTO content (id, digest, likeness, body) VALUES (?, ?, ?, ?)");
                 PreparedStatement change = connection.prepareStatement(
@@ -221,7 +227,7 @@ final class RunWriter implements AutoCloseable {
                 byte[] difference = null;
                 if (id == null) {
                     Integer base = likenesses.get(one.likeness);
-                    if (base != null) {
+                    if (base != null && often.getOrDefault(one.digest, 0) < SHARED) {
                         byte[] made = patch.make(bodies.of(base), one.text);
                         // A text that is hardly like its base is better kept whole, where others can share it.
                         if (made.length < one.text.length / 2) {
@@ -256,6 +262,7 @@ final class RunWriter implements AutoCloseable {
             change.executeBatch();
         }
         pending.clear();
+        firstPending.clear();
     }
 
     private void lookUp() throws SQLException, StoreException {
