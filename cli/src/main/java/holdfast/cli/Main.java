@@ -95,6 +95,7 @@ public final class Main implements Runnable {
             terminal.out().println(Version.line());
             code = 0;
         } else {
+            HeapTrimmer.start();
             code = bounded(terminal, args);
         }
         terminal.out().flush();
