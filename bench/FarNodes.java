@@ -1,6 +1,8 @@
 import holdfast.lab.embedded.Authority;
+import holdfast.lab.embedded.Input;
 import holdfast.lab.embedded.PracticeCluster;
 import holdfast.lab.embedded.PracticeNode;
+import holdfast.text.Digests;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -33,6 +36,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.GZIPOutputStream;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.kex.BuiltinDHFactories;
 import org.apache.sshd.common.keyprovider.KeyPairProvider;
@@ -65,7 +69,7 @@ public final class FarNodes {
     /** One in so many never answers. */
     private static final int DEAD = 100;
 
-    private static final Pattern STARTED = Pattern.compile("(Monotonic=|MainPID=)[1-9]\\d*");
+    private static final Pattern STARTED = Pattern.compile("(Monotonic=|MainPID=|pid=)[1-9]\\d*");
     private static final Pattern MEMBER = Pattern.compile("\\bpve([123])\\b");
 
     /** A node: its address, how long it thinks, and its answers by the probes' names. */
@@ -86,7 +90,7 @@ public final class FarNodes {
             for (Node node : nodes.values()) {
                 Path file = directory.resolve("answers").resolve(node.address());
                 Files.createDirectories(file.getParent());
-                Files.write(file, text("NONCE", node.answers()));
+                Files.write(file, text("NONCE", node.answers(), ""));
                 Files.writeString(Path.of(file + ".sleep"), "%.3f\n".formatted(node.millis() / 1e3));
             }
         }
@@ -117,7 +121,7 @@ public final class FarNodes {
             Files.copy(cluster.directory().resolve("id_ed25519"), directory.resolve("key"), StandardCopyOption.REPLACE_EXISTING);
             PracticeNode.Exchange exchange = last(cluster.node(1));
             Files.writeString(directory.resolve("command"), exchange.line() + "\n", StandardCharsets.ISO_8859_1);
-            Files.writeString(directory.resolve("input"), exchange.input(), StandardCharsets.ISO_8859_1);
+            writeAsSent(exchange.input(), directory.resolve("input"));
             String root = cluster.node(1).read("/etc/pve/pve-root-ca.pem");
             Authority authority = null;
             for (int i = 0; i < count; i++) {
@@ -142,6 +146,17 @@ public final class FarNodes {
         return nodes;
     }
 
+    /** A line with the random word, and the script compressed. */
+    private static void writeAsSent(String input, Path file) throws IOException {
+        int script = input.indexOf('\n') + 1;
+        try (OutputStream out = Files.newOutputStream(file)) {
+            out.write(input.substring(0, script).getBytes(StandardCharsets.ISO_8859_1));
+            try (OutputStream packed = new GZIPOutputStream(out)) {
+                packed.write(input.substring(script).getBytes(StandardCharsets.ISO_8859_1));
+            }
+        }
+    }
+
     private static PracticeNode.Exchange last(PracticeNode node) {
         return node.exchanges().stream()
                 .filter(one -> one.printed().contains(" index\n") && one.printed().endsWith(" end\n"))
@@ -162,6 +177,8 @@ public final class FarNodes {
             text = text.replace(one.getKey(), one.getValue());
         }
         text = MEMBER.matcher(text).replaceAll(found -> members + found.group(1));
+        // No two clusters are on the same network.
+        text = text.replace("192.0.2.", "10.%d.%d.".formatted(100 + node / 3 / 250, node / 3 % 250));
         // No two nodes have started their services at the same moment.
         return STARTED.matcher(text).replaceAll("$1" + (1_000_000 + node)).getBytes(StandardCharsets.ISO_8859_1);
     }
@@ -181,12 +198,21 @@ public final class FarNodes {
         return answers;
     }
 
-    private static byte[] text(String nonce, Map<String, byte[]> answers) throws IOException {
+    /** @param digests the beginning of a script, with what the client holds */
+    private static byte[] text(String nonce, Map<String, byte[]> answers, String digests) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringBuilder head = new StringBuilder("\n%s index\n".formatted(nonce));
         answers.forEach((file, bytes) -> head.append(bytes.length).append(' ').append(file).append('\n'));
+        List<byte[]> sent = new ArrayList<>();
+        answers.forEach((file, bytes) -> {
+            if (digests.contains("  " + file + "\n") && digests.contains(Digests.sha256(bytes) + "  " + file + "\n")) {
+                head.append("same ").append(file).append('\n');
+            } else {
+                sent.add(bytes);
+            }
+        });
         out.write(head.append(nonce).append(" data\n").toString().getBytes(StandardCharsets.ISO_8859_1));
-        for (byte[] bytes : answers.values()) {
+        for (byte[] bytes : sent) {
             out.write(bytes);
         }
         out.write("\n%s end\n".formatted(nonce).getBytes(StandardCharsets.ISO_8859_1));
@@ -205,7 +231,7 @@ public final class FarNodes {
         // It runs nothing: whoever has a key may listen to old answers.
         server.setPublickeyAuthenticator((user, any, session) -> true);
         server.setKeyExchangeFactories(List.of(ServerBuilder.DH2KEX.apply(BuiltinDHFactories.curve25519)));
-        server.setCommandFactory((channel, line) -> new Answer(visited, later));
+        server.setCommandFactory((channel, line) -> new Answer(line, visited, later));
         server.start();
         Files.writeString(directory.resolve("host.pub"), PublicKeyEntry.toString(key.getPublic()) + "\n");
         return server.getPort();
@@ -215,13 +241,15 @@ public final class FarNodes {
     private static final class Answer implements Command {
         private static final Pattern NONCE = Pattern.compile("holdfast-[0-9a-f]+");
 
+        private final String line;
         private final Map<Integer, Node> visited;
         private final ScheduledExecutorService later;
         private InputStream in;
         private OutputStream out;
         private ExitCallback exit;
 
-        Answer(Map<Integer, Node> visited, ScheduledExecutorService later) {
+        Answer(String line, Map<Integer, Node> visited, ScheduledExecutorService later) {
+            this.line = line;
             this.visited = visited;
             this.later = later;
         }
@@ -249,7 +277,9 @@ public final class FarNodes {
             Node node = visited.get(((InetSocketAddress) channel.getServerSession().getClientAddress()).getPort());
             Thread.ofVirtual().start(() -> {
                 try {
-                    String input = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+                    // Ansible has it in its command line.
+                    byte[] sent = line.startsWith("echo ") ? Base64.getDecoder().decode(line.split(" ")[1]) : in.readAllBytes();
+                    String input = new Input(sent).text();
                     Matcher nonce = NONCE.matcher(input);
                     String word = nonce.find() ? nonce.group() : "?";
                     String clock = "%.6f".formatted(System.currentTimeMillis() / 1e3);
@@ -259,7 +289,7 @@ public final class FarNodes {
                         return;
                     }
                     say("\n%s hello 0 %s\n".formatted(word, clock).getBytes(StandardCharsets.US_ASCII), false);
-                    byte[] text = text(word, node.answers());
+                    byte[] text = text(word, node.answers(), input.substring(0, Math.max(0, input.indexOf("BLOCKS="))));
                     later.schedule(() -> Thread.ofVirtual().start(() -> say(text, true)), node.millis(), TimeUnit.MILLISECONDS);
                 } catch (IOException e) {
                     exit.onExit(1);

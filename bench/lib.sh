@@ -33,7 +33,8 @@ ssh-keygen -q -t ed25519 -N '' -f "$work/host"
 ssh-keygen -q -t ed25519 -N '' -f "$work/key"
 cat >"$work/catch.sh" <<END
 printf '%s' "\$SSH_ORIGINAL_COMMAND" >$work/command
-cat >$work/input
+read -r nonce
+{ echo "\$nonce"; gzip -dc; } >$work/input
 END
 {
     cat <<END
@@ -116,11 +117,15 @@ set_nodes() {
             line = command; gsub(nonce, own, line); print line >(work "/commands/" $1); close(work "/commands/" $1)
             text = input; gsub(nonce, own, text); printf "%s", text >(work "/inputs/" $1); close(work "/inputs/" $1)
         }' "$work/command" "$work/input" "$work/names"
+    # As holdfast sends it.
+    while read -r name; do
+        { read -r own && say "$own" && gzip; } <"$work/inputs/$name" >"$work/inputs/$name.sent"
+    done <"$work/names"
 }
 cat >"$work/visit" <<END
 #!/bin/sh
 read -r command <$work/commands/\$1
-exec ssh -F $work/ssh_config \${KEX:+-o KexAlgorithms=\$KEX} "\$1" "\$command" <$work/inputs/\$1 >$work/out/\$1
+exec ssh -F $work/ssh_config \${KEX:+-o KexAlgorithms=\$KEX} "\$1" "\$command" <$work/inputs/\$1.sent >$work/out/\$1
 END
 chmod +x "$work/visit"
 

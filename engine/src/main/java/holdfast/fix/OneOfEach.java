@@ -56,12 +56,7 @@ final class OneOfEach {
             }
         });
         return new Scan.Result(
-                nodes,
-                scanned.clusters().stream().map(this::once).toList(),
-                seen,
-                scanned.aliases(),
-                scanned.uses(),
-                scanned.answers());
+                nodes, scanned.clusters().stream().map(this::once).toList(), seen, scanned.aliases(), scanned.uses());
     }
 
     private ClusterResult once(ClusterResult cluster) {

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param evidence what was read
  * @param advice steps that mend it
  * @param snippet the file that mends it, rendered; part of the advice
- * @param remedy what a fix would do about it
+ * @param remedy what a fix would do about it; kept where one is planned
  * @param waiver who accepted the failure: still valid when waived, expired when it fails all the same
  * @param fixable whether {@code holdfast fix} can mend it
  * @param fingerprint a digest of the status and all that was said but for its measurements: what says the same has

@@ -59,20 +59,23 @@ final class Clusters {
                             .or(() -> only(idsOfAddresses.getOrDefault(addresses(membership), Set.of()))));
         }
         List<Group<T>> groups = new ArrayList<>();
+        Map<Optional<String>, List<Group<T>>> byId = new HashMap<>();
         for (T node : clustered) {
             Membership membership = membershipOf.apply(node);
             String name = name(membership);
             Optional<String> id = idOf.getOrDefault(node, Optional.empty());
-            groups.stream()
-                    .filter(group -> group.id().equals(id)
-                            && (id.isEmpty()
-                                    ? group.name().equals(name)
-                                    : group.members().stream()
-                                            .anyMatch(other -> together(membershipOf.apply(other), membership))))
+            List<Group<T>> ofId = byId.computeIfAbsent(id, first -> new ArrayList<>());
+            ofId.stream()
+                    .filter(group -> id.isEmpty()
+                            ? group.name().equals(name)
+                            : group.members().stream()
+                                    .anyMatch(other -> together(membershipOf.apply(other), membership)))
                     .findFirst()
                     .orElseGet(() -> {
-                        groups.add(new Group<>(name, id, new ArrayList<>()));
-                        return groups.get(groups.size() - 1);
+                        Group<T> first = new Group<>(name, id, new ArrayList<>());
+                        groups.add(first);
+                        ofId.add(first);
+                        return first;
                     })
                     .members()
                     .add(node);

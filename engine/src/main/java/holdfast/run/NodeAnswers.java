@@ -1,11 +1,13 @@
 package holdfast.run;
 
 import holdfast.memory.KeptAnswer;
+import holdfast.memory.LastVisit;
 import holdfast.node.HostKey;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.node.Target;
 import holdfast.probe.ProbeCommand;
+import holdfast.session.EarlierAnswers;
 import holdfast.session.Readings;
 import holdfast.session.RootSession;
 import holdfast.session.Sessions;
@@ -23,13 +25,15 @@ import java.util.function.Consumer;
  * @param hostKey that the node has proved to hold; empty for this machine
  * @param asOf when the answers were given that an earlier visit took home, by the probe's name
  * @param kept what the next visits should know
+ * @param earlier what the visits before had taken home
  */
 record NodeAnswers(
         Readings readings,
         String address,
         Optional<HostKey> hostKey,
         Map<String, Instant> asOf,
-        Map<String, KeptAnswer> kept) {
+        Map<String, KeptAnswer> kept,
+        EarlierAnswers earlier) {
 
     NodeAnswers {
         asOf = Map.copyOf(asOf);
@@ -47,15 +51,14 @@ record NodeAnswers(
             throws NodeException {
         try (RootSession session = sessions.open(target, progress)) {
             progress.accept(Phase.PROBE);
-            Revisit revisit = new Revisit(
-                    commands,
-                    session.hostKey()
-                            .map(key -> past.ofMachine(machine(target, key)))
-                            .orElse(Map.of()),
-                    sessions.time().instant());
-            Readings readings = revisit.complete(session.collect(revisit.due()));
+            Optional<HostKey> hostKey = session.hostKey();
+            LastVisit last =
+                    hostKey.map(key -> past.ofMachine(machine(target, key))).orElse(LastVisit.NONE);
+            Revisit revisit = new Revisit(commands, last.kept(), sessions.time().instant());
+            EarlierAnswers earlier = new EarlierAnswers(last.packed());
+            Readings readings = revisit.complete(session.collect(revisit.due(), earlier));
             return new NodeAnswers(
-                    readings, session.address(), session.hostKey(), revisit.asOf(), revisit.kept(readings));
+                    readings, session.address(), hostKey, revisit.asOf(), revisit.kept(readings), earlier);
         }
     }
 }

@@ -6,6 +6,7 @@ import holdfast.node.Phase;
 import holdfast.node.Target;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
+import holdfast.probe.Source;
 import holdfast.result.NodeResult;
 import holdfast.session.Sessions;
 import holdfast.session.SideBySide;
@@ -61,7 +62,13 @@ final class NodeReader {
             NodeResult.State state,
             Optional<NodeResult.Trouble> trouble,
             boolean loginHung,
-            long millis) {}
+            long millis) {
+
+        /** What probes are read from, or why there is nothing. */
+        Reading<Source> source() {
+            return answers.then(known -> Reading.known(known.readings()));
+        }
+    }
 
     /**
      * Visits all, in the given order where not all can be visited at once.

@@ -1,10 +1,9 @@
 package holdfast.run;
 
-import holdfast.memory.KeptAnswer;
+import holdfast.memory.LastVisit;
 import holdfast.memory.Memory;
-import java.util.Map;
 
-/** What earlier scans left for this one. */
+/** What earlier scans left for this one, and what it leaves for the next. Visits side by side use it at the same time. */
 public interface Past {
 
     /** Nothing: all is asked. */
@@ -15,9 +14,12 @@ public interface Past {
         }
 
         @Override
-        public Map<String, KeptAnswer> ofMachine(String machine) {
-            return Map.of();
+        public LastVisit ofMachine(String machine) {
+            return LastVisit.NONE;
         }
+
+        @Override
+        public void keep(String machine, LastVisit visit) {}
     };
 
     /**
@@ -27,10 +29,9 @@ public interface Past {
      */
     Memory ofCluster(String cluster);
 
-    /**
-     * What a machine answered, by the probes' names. Visits side by side ask at the same time.
-     *
-     * @param machine by the names that {@link Scan.Result#answers} has
-     */
-    Map<String, KeptAnswer> ofMachine(String machine);
+    /** What was kept of a machine. */
+    LastVisit ofMachine(String machine);
+
+    /** Keeps what a machine has just answered. */
+    void keep(String machine, LastVisit visit);
 }

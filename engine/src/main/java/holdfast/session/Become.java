@@ -17,7 +17,7 @@ enum Become {
      * @param nonce the line before the script
      * @param seconds after so long the script is ended on the node
      */
-    String commandLine(String nonce, long seconds) {
+    String commandLine(String nonce, long seconds, Encoding encoding) {
         String sudo = switch (this) {
             case NOT_NEEDED -> "";
             case SUDO_WITHOUT_PASSWORD -> "sudo -n -- /usr/bin/env \"SSH_CONNECTION=$SSH_CONNECTION\" ";
@@ -25,6 +25,6 @@ enum Become {
         };
         return sudo + "/usr/bin/env " + ENVIRONMENT + " timeout -k 5 " + seconds
                 + " /bin/sh -c 'while IFS= read -r l; do case $l in " + nonce
-                + ") break;; esac; done; exec /bin/sh -s'";
+                + ") break;; esac; done; " + encoding.runner() + "'";
     }
 }

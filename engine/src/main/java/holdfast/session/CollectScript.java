@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 
 /**
  * The one script that reads everything from a node in one round trip. It changes nothing: its only files are
@@ -26,8 +25,9 @@ import java.util.stream.Collectors;
  *
  * @param nonce the random word that marks our lines among whatever else the node prints
  * @param commands the probes' commands, each name once
+ * @param digests SHA-256 of the outputs that need not be sent again, by the probes' names
  */
-record CollectScript(String nonce, List<ProbeCommand> commands) {
+record CollectScript(String nonce, List<ProbeCommand> commands, Map<String, String> digests) {
 
     private static final String COLLECT = ScriptFile.beside(CollectScript.class, "collect.sh");
 
@@ -45,21 +45,24 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
     /** A command without what differs from node to node. */
     private record Asked(String name, String command, Duration limit, boolean hasBefore) {}
 
+    private record Variant(List<Asked> commands, Encoding encoding) {}
+
     /** What is the same for all nodes of a policy: to quote and encode it takes longer than a login. */
-    private static final Map<List<Asked>, byte[]> COMMON = new ConcurrentHashMap<>();
+    private static final Map<Variant, byte[]> COMMON = new ConcurrentHashMap<>();
 
     /** Policies, and what is asked only now and then, make few variants. */
     private static final int MOST_COMMON = 64;
 
     CollectScript {
         commands = List.copyOf(commands);
+        digests = Map.copyOf(digests);
         if (commands.stream().map(ProbeCommand::name).distinct().count() != commands.size()) {
             throw new IllegalArgumentException("two probes share a name");
         }
     }
 
-    static CollectScript of(Collection<ProbeCommand> commands) {
-        return new CollectScript(RootSession.nonce(), List.copyOf(commands));
+    static CollectScript of(Collection<ProbeCommand> commands, Map<String, String> digests) {
+        return new CollectScript(RootSession.nonce(), List.copyOf(commands), digests);
     }
 
     /** The first bytes of our own output; the moment of their arrival dates the node's clock. */
@@ -82,22 +85,31 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
         return 4L * 1024 * 1024 + 64L * 1024 * commands.size();
     }
 
-    /** The script itself; a cut-off copy of it runs nothing at all. */
-    String text() {
-        return parts().stream()
-                .map(part -> new String(part, StandardCharsets.UTF_8))
-                .collect(Collectors.joining());
+    /** How long it is, but for the little that this node alone gets. */
+    int length() {
+        return common(Encoding.PLAIN).length;
     }
 
-    /** The same in two parts: what this node alone gets, and what others get, too. */
-    List<byte[]> parts() {
-        StringBuilder own = new StringBuilder("N=%s\n".formatted(nonce));
+    /** The script in two parts: what this node alone gets, and what others get, too. A cut-off copy runs nothing at all. */
+    List<byte[]> parts(Encoding encoding) {
+        return List.of(encoding.encode(own()), common(encoding));
+    }
+
+    private String own() {
+        StringBuilder sums = new StringBuilder();
+        digests.forEach(
+                (name, digest) -> sums.append(digest).append("  ").append(name).append(".o\n"));
+        StringBuilder own = new StringBuilder("N=" + nonce + "\nDIGESTS=" + Shell.quote(sums.toString()) + "\n");
         for (int i = 0; i < commands.size(); i++) {
             String before = commands.get(i).before();
             if (!before.isEmpty()) {
                 own.append(before(i)).append('=').append(Shell.quote(before)).append('\n');
             }
         }
+        return own.toString();
+    }
+
+    private byte[] common(Encoding encoding) {
         List<Asked> asked = commands.stream()
                 .map(command -> new Asked(
                         command.name(),
@@ -108,9 +120,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
         if (COMMON.size() >= MOST_COMMON) {
             COMMON.clear();
         }
-        return List.of(
-                own.toString().getBytes(StandardCharsets.UTF_8),
-                COMMON.computeIfAbsent(asked, all -> common(all).getBytes(StandardCharsets.UTF_8)));
+        return COMMON.computeIfAbsent(new Variant(asked, encoding), variant -> encoding.encode(text(asked)));
     }
 
     /** The variable with what a command finds in {@code before}. */
@@ -118,7 +128,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
         return "before_" + number;
     }
 
-    private static String common(List<Asked> commands) {
+    private static String text(List<Asked> commands) {
         StringBuilder text = new StringBuilder(4096);
         text.append("BLOCKS=%d\n".formatted(ANSWER_LIMIT / 512)).append(COLLECT).append("probes() {\n:\n");
         SortedMap<Duration, List<String>> deadlines = new TreeMap<>();

@@ -20,14 +20,25 @@ public final class Readings implements Source {
 
     private static final AlikeAnswers ALIKE = new AlikeAnswers();
 
-    private volatile Map<String, Reading<Output>> answers;
+    private final Map<String, Reading<Output>> answers;
+    private final Set<String> asBefore;
     private final Reading<ClockOffset> clock;
     private final Instant now;
     private final LoginUsed login;
     private final Map<Probe<?>, Reading<?>> understood = Collections.synchronizedMap(new IdentityHashMap<>());
 
     public Readings(Map<String, Reading<Output>> answers, Reading<ClockOffset> clock, Instant now, LoginUsed login) {
+        this(answers, Set.of(), clock, now, login);
+    }
+
+    Readings(
+            Map<String, Reading<Output>> answers,
+            Set<String> asBefore,
+            Reading<ClockOffset> clock,
+            Instant now,
+            LoginUsed login) {
         this.answers = Map.copyOf(answers);
+        this.asBefore = Set.copyOf(asBefore);
         this.clock = clock;
         this.now = now;
         this.login = login;
@@ -40,7 +51,17 @@ public final class Readings implements Source {
         }
         Map<String, Reading<Output>> all = new HashMap<>(answers);
         all.putAll(others);
-        return new Readings(all, clock, now, login);
+        return new Readings(all, asBefore, clock, now, login);
+    }
+
+    /** By the probes' names. */
+    public Map<String, Reading<Output>> answers() {
+        return answers;
+    }
+
+    /** The probes that ran, and whose output was not sent since it has the digest of an earlier one. */
+    public Set<String> asBefore() {
+        return asBefore;
     }
 
     @Override
@@ -83,17 +104,5 @@ public final class Readings implements Source {
                 : understand.get();
         understood.put(probe, made);
         return made;
-    }
-
-    /** Lets go of all answers but these, by the probes' names: a large fleet's would fill the memory. */
-    public void keep(Set<String> names) {
-        Map<String, Reading<Output>> kept = new HashMap<>(answers);
-        kept.keySet().retainAll(names);
-        answers = Map.copyOf(kept);
-    }
-
-    /** Lets go of what was made of it, so that a large fleet's is not kept all at once. */
-    public void forget() {
-        understood.clear();
     }
 }

@@ -119,7 +119,8 @@ public final class RootSession implements AutoCloseable {
                 }
                 main
                 """.formatted(nonce, body);
-        Execution execution = execute(nonce, List.of(script.getBytes(UTF_8)), new byte[0], limit, outputLimit + 4096);
+        Execution execution = execute(
+                nonce, Encoding.PLAIN, List.of(Encoding.PLAIN.encode(script)), new byte[0], limit, outputLimit + 4096);
         String text = new String(execution.stdout(), ISO_8859_1);
         int hello = text.indexOf(nonce + " hello ");
         if (hello < 0) {
@@ -152,12 +153,21 @@ public final class RootSession implements AutoCloseable {
 
     /** Runs probes' commands side by side, as one script that changes nothing. */
     public Readings collect(Collection<ProbeCommand> commands) throws NodeException {
-        CollectScript script = CollectScript.of(commands);
+        return collect(commands, EarlierAnswers.NONE);
+    }
+
+    /** The same on a machine that has answered before: all commands run, and what prints the same is not sent again. */
+    public Readings collect(Collection<ProbeCommand> commands, EarlierAnswers earlier) throws NodeException {
+        CollectScript script = CollectScript.of(commands, earlier.digests(commands));
+        Encoding encoding = target.local() ? Encoding.PLAIN : Encoding.quickest(script.length());
         Instant before = time.instant();
         long start = System.nanoTime();
-        Execution execution =
-                execute(script.nonce(), script.parts(), script.marker(), script.limit(), script.outputLimit());
-        Frames frames = Frames.parse(script, execution.stdout());
+        Execution execution = execute(script, encoding);
+        if (encoding != Encoding.PLAIN && execution.exit().orElse(0) == Encoding.NOT_DECODED) {
+            // The node has no gzip, or something on the way takes all input for text.
+            execution = execute(script, Encoding.PLAIN);
+        }
+        Frames frames = Frames.parse(script, execution.stdout(), earlier.outputs(commands));
         if (frames.uid().isEmpty()) {
             throw notStarted(execution);
         }
@@ -172,7 +182,8 @@ public final class RootSession implements AutoCloseable {
                     execution.ended() == null ? "" : " (" + Clean.line(execution.ended(), 200) + ")");
         }
         Reading<ClockOffset> clock = NodeClock.offset(frames.clock(), execution, start, before);
-        return new Readings(frames.answers(), NodeClock.sharpened(clock, connection, time), before, login());
+        return new Readings(
+                frames.answers(), frames.asBefore(), NodeClock.sharpened(clock, connection, time), before, login());
     }
 
     /** As {@link #collect}, for whoever reads probes from it. */
@@ -200,7 +211,18 @@ public final class RootSession implements AutoCloseable {
         connection.close();
     }
 
-    private Execution execute(String nonce, List<byte[]> script, byte[] marker, Duration limit, long outputLimit)
+    private Execution execute(CollectScript script, Encoding encoding) throws NodeException {
+        return execute(
+                script.nonce(),
+                encoding,
+                script.parts(encoding),
+                script.marker(),
+                script.limit(),
+                script.outputLimit());
+    }
+
+    private Execution execute(
+            String nonce, Encoding encoding, List<byte[]> script, byte[] marker, Duration limit, long outputLimit)
             throws NodeException {
         String password = become == Become.SUDO_WITH_PASSWORD && sudoPassword.isPresent()
                 ? sudoPassword.get().reveal() + "\n"
@@ -209,7 +231,11 @@ public final class RootSession implements AutoCloseable {
         input.add((password + nonce + "\n").getBytes(UTF_8));
         input.addAll(script);
         return connection.execute(new Command(
-                become.commandLine(nonce, limit.toSeconds() + 10), input, marker, outputLimit, limit.plus(GRACE)));
+                become.commandLine(nonce, limit.toSeconds() + 10, encoding),
+                input,
+                marker,
+                outputLimit,
+                limit.plus(GRACE)));
     }
 
     private NodeException notRoot(int uid) {

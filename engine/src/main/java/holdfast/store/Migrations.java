@@ -20,7 +20,8 @@ import java.util.Map;
 final class Migrations {
 
     /** The files, in order; never changed once they were released. */
-    private static final List<String> FILES = List.of("1-history.sql", "2-uses.sql", "3-answers.sql", "4-parts.sql");
+    private static final List<String> FILES =
+            List.of("1-history.sql", "2-uses.sql", "3-answers.sql", "4-parts.sql", "5-visits.sql");
 
     private static final String TABLE = "holdfast_schema";
 

@@ -1,8 +1,8 @@
 package holdfast.store;
 
 import holdfast.journal.JournalEnd;
-import holdfast.memory.KeptAnswer;
 import holdfast.memory.KnownClusters;
+import holdfast.memory.LastVisit;
 import holdfast.memory.Memory;
 import holdfast.report.json.JsonParts;
 import holdfast.report.json.JsonReader;
@@ -44,6 +44,7 @@ public final class Store implements AutoCloseable {
 
     private final Database database;
     private final Connection connection;
+    private final Set<String> tables = new HashSet<>();
     private final ChainHead witness;
 
     private Store(Database database, Connection connection, ChainHead witness) {
@@ -699,9 +700,7 @@ public final class Store implements AutoCloseable {
      * @throws StoreException when it cannot be read
      */
     public Memory memory(String cluster) throws StoreException {
-        // One that could not be brought up to date has no such table.
-        return reading(
-                "read", () -> database.hasTable(connection, Uses.TABLE) ? Uses.read(connection, cluster) : Memory.NONE);
+        return reading("read", () -> has(Uses.TABLE) ? Uses.read(connection, cluster) : Memory.NONE);
     }
 
     /**
@@ -721,30 +720,37 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * What a machine answered earlier scans, by the probes' names.
+     * What a machine answered earlier scans.
      *
      * @throws StoreException when it cannot be read
      */
-    public Map<String, KeptAnswer> answers(String machine) throws StoreException {
-        return reading(
-                "read",
-                () -> database.hasTable(connection, Answers.TABLE) ? Answers.read(connection, machine) : Map.of());
+    public LastVisit lastVisit(String machine) throws StoreException {
+        return reading("read", () -> has(Answers.TABLE) ? Answers.read(connection, machine) : LastVisit.NONE);
     }
 
     /**
      * Keeps what machines answered, in the place of what they had answered before.
      *
-     * @param answers by machine, and by the probes' names
+     * @param visits by machine
+     * @param isLast whether a scan has no more of them: then machines are forgotten that none has visited for long
      * @throws StoreException when it cannot be written
      */
-    public void keepAnswers(Map<String, Map<String, KeptAnswer>> answers) throws StoreException {
+    public void keepVisits(Map<String, LastVisit> visits, boolean isLast, Instant now) throws StoreException {
         writing("written", () -> {
-            for (Map.Entry<String, Map<String, KeptAnswer>> one : answers.entrySet()) {
-                Answers.write(connection, one.getKey(), one.getValue());
+            Answers.write(connection, visits, now);
+            if (isLast) {
+                Answers.forget(connection, now);
             }
-            Answers.forget(connection, Instant.now());
-            return answers.size();
+            return visits.size();
         });
+    }
+
+    /** A store that could not be brought up to date lacks tables; a scan asks for each of its nodes. */
+    private boolean has(String table) throws SQLException {
+        if (!tables.contains(table) && database.hasTable(connection, table)) {
+            tables.add(table);
+        }
+        return tables.contains(table);
     }
 
     // ------------------------------------------------------------------ inside

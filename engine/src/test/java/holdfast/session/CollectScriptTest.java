@@ -24,17 +24,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The script, run by the real /bin/sh of this machine, and what is read from what it prints. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ParameterizedClass
+@EnumSource(Encoding.class)
 final class CollectScriptTest {
+
+    @Parameter
+    private Encoding encoding = Encoding.PLAIN;
 
     private static final String AWKWARD = "it's \"$(id)\" `id` $HOME \\ \n two lines \t; & | < > * ? é";
 
@@ -78,16 +87,24 @@ final class CollectScriptTest {
     /** What one run printed, and how it ended. */
     private record Printed(byte[] out, byte[] err, int exit, long millis) {}
 
-    private static Process start(CollectScript script) throws IOException {
+    private static CollectScript script(List<ProbeCommand> commands) {
+        return CollectScript.of(commands, Map.of());
+    }
+
+    private static Frames parse(CollectScript script, byte[] printed) {
+        return Frames.parse(script, printed, Map.of());
+    }
+
+    private Process start(CollectScript script) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                 "/bin/sh",
                 "-c",
-                Become.NOT_NEEDED.commandLine(script.nonce(), script.limit().toSeconds() + 10));
+                Become.NOT_NEEDED.commandLine(script.nonce(), script.limit().toSeconds() + 10, encoding));
         builder.environment().put("SSH_CONNECTION", "192.0.2.7 50000 192.0.2.1 22");
         return builder.start();
     }
 
-    private static Printed run(CollectScript script, byte[] input) {
+    private Printed run(CollectScript script, byte[] input) {
         long start = System.nanoTime();
         try {
             Process process = start(script);
@@ -124,17 +141,18 @@ final class CollectScriptTest {
                         Path.of(directory, "holdfast." + script.nonce().substring("holdfast-".length()))));
     }
 
-    private final CollectScript script = CollectScript.of(COMMANDS);
+    private final CollectScript script = script(COMMANDS);
     private Printed printed = new Printed(new byte[0], new byte[0], -1, 0);
-    private Frames frames = new Frames(Optional.empty(), Optional.empty(), Map.of(), null);
+    private Frames frames = new Frames(Optional.empty(), Optional.empty(), Map.of(), Set.of(), null);
 
-    @BeforeAll
-    void runOnce() {
+    @BeforeParameterizedClassInvocation
+    void runOnce(Encoding given) {
+        encoding = given;
         assumeThat(System.getProperty("user.name"))
                 .as("the script reads only as root")
                 .isEqualTo("root");
         printed = run(script, input(script));
-        frames = Frames.parse(script, printed.out());
+        frames = parse(script, printed.out());
     }
 
     private Output known(String probe) {
@@ -240,12 +258,47 @@ final class CollectScriptTest {
         assertThat(isThere(script)).isFalse();
     }
 
+    // ------------------------------------------------------------------ what was answered before
+
+    @Test
+    void anOutputThatIsAsBeforeIsNotSentButItsStatusAndComplaintsAre() {
+        String same = "same é\n".repeat(40);
+        String former = "former\n".repeat(40);
+        String other = "latest\n".repeat(40);
+        List<ProbeCommand> commands = List.of(
+                command("a", "printf %s " + Shell.quote(same) + "; echo now >&2; exit 3", 5),
+                command("b", "printf %s " + Shell.quote(other), 5),
+                command("c", Perl.command("print $ARGV[0]", same), 5),
+                command("d", "printf %s " + Shell.quote(same) + "; sleep 60", 1),
+                command("e", ":", 5));
+        Reading<Output> then = Reading.known(new Output(0, same, ""));
+        EarlierAnswers earlier = new EarlierAnswers(PackedAnswers.pack(
+                Map.of("a", then, "b", Reading.known(new Output(0, former, "")), "c", then, "d", then, "e", then)));
+        CollectScript again = CollectScript.of(commands, earlier.digests(commands));
+
+        byte[] said = run(again, input(again)).out();
+
+        Frames read = Frames.parse(again, said, earlier.outputs(commands));
+        assertThat(new String(said, StandardCharsets.UTF_8)).contains(other).doesNotContain(same);
+        assertThat(read.asBefore()).containsExactlyInAnyOrder("a", "c");
+        assertThat(read.answers())
+                .isEqualTo(Map.of(
+                        "a", Reading.known(new Output(3, same, "now\n")),
+                        "b", Reading.known(new Output(0, other, "")),
+                        "c", then,
+                        "d", Reading.unknown("it did not finish within 1 s"),
+                        "e", Reading.known(new Output(0, "", ""))));
+        assertThat(parse(again, said).answers().get("c"))
+                .as("where nothing is held")
+                .isEqualTo(Reading.unknown("it is said to be as before, but no earlier answer was named"));
+    }
+
     // ------------------------------------------------------------------ what happens on the way
 
     /** A Known value is what the whole output says, wherever the output ends. */
     @Test
     void anOutputThatWasCutOffNeverChangesAnAnswer() {
-        CollectScript small = CollectScript.of(List.of(
+        CollectScript small = script(List.of(
                 COMMANDS.get(0),
                 COMMANDS.get(1),
                 COMMANDS.get(2),
@@ -254,12 +307,12 @@ final class CollectScriptTest {
                 COMMANDS.get(7),
                 COMMANDS.get(11)));
         byte[] whole = run(small, input(small)).out();
-        Map<String, Reading<Output>> all = Frames.parse(small, whole).answers();
+        Map<String, Reading<Output>> all = parse(small, whole).answers();
         assertThat(all)
                 .hasSize(7)
                 .allSatisfy((name, reading) -> assertThat(reading).as(name).isInstanceOf(Reading.Known.class));
         for (int end = 0; end < whole.length; end++) {
-            Frames cut = Frames.parse(small, Arrays.copyOf(whole, end));
+            Frames cut = parse(small, Arrays.copyOf(whole, end));
             int at = end;
             cut.answers().forEach((name, reading) -> {
                 if (reading instanceof Reading.Known<Output>) {
@@ -282,7 +335,7 @@ final class CollectScriptTest {
             byte[] more = "\nLast login: Sat Nov 21 from 192.0.2.7\r\n\033[1mWelcome\033[0m\nholdfast- hello 1000 0.0\n"
                     .getBytes(StandardCharsets.UTF_8);
             byte[] noisy = concat(noise, more, printed.out(), more, noise);
-            assertThat(Frames.parse(script, noisy)).isEqualTo(frames);
+            assertThat(parse(script, noisy)).isEqualTo(frames);
         }
     }
 
@@ -292,7 +345,7 @@ final class CollectScriptTest {
         for (int i = 0; i < 2000; i++) {
             byte[] bytes = new byte[random.nextInt(2000)];
             random.nextBytes(bytes);
-            assertThat(Frames.parse(script, bytes).answers()).isEmpty();
+            assertThat(parse(script, bytes).answers()).isEmpty();
         }
     }
 
@@ -305,8 +358,7 @@ final class CollectScriptTest {
                     .mapToObj(c -> Character.toString(words.charAt(c)))
                     .collect(Collectors.joining());
             String framed = "%1$s hello %2$s\n%1$s index\n%2$s\n%1$s data\n%2$s".formatted(script.nonce(), text);
-            assertThat(Frames.parse(script, framed.getBytes(StandardCharsets.UTF_8)))
-                    .isNotNull();
+            assertThat(parse(script, framed.getBytes(StandardCharsets.UTF_8))).isNotNull();
         }
     }
 
@@ -315,7 +367,7 @@ final class CollectScriptTest {
         String framed =
                 "%1$s hello 0 1.5\n%1$s index\n999999999 a.plain.o\n0 a.plain.e\n2 a.plain.r\n%1$s data\nhello\n0\n"
                         .formatted(script.nonce());
-        assertThat(Frames.parse(script, framed.getBytes(StandardCharsets.UTF_8))
+        assertThat(parse(script, framed.getBytes(StandardCharsets.UTF_8))
                         .answers()
                         .get("a.plain"))
                 .isEqualTo(new Reading.Unknown<Output>("its answer was cut off"));
@@ -323,11 +375,11 @@ final class CollectScriptTest {
 
     @Test
     void aPasswordThatNobodyAskedForIsSkipped() {
-        CollectScript one = CollectScript.of(List.of(COMMANDS.get(0)));
+        CollectScript one = script(List.of(COMMANDS.get(0)));
         Printed withPassword =
                 run(one, concat("echo this must not run; exit 9\n".getBytes(StandardCharsets.UTF_8), input(one)));
         assertThat(withPassword.exit()).isZero();
-        assertThat(Frames.parse(one, withPassword.out()).answers().get("a.plain"))
+        assertThat(parse(one, withPassword.out()).answers().get("a.plain"))
                 .isEqualTo(Reading.known(new Output(0, "hello\n", "oops\n")));
         assertThat(new String(withPassword.out(), StandardCharsets.UTF_8)).doesNotContain("this must not run");
     }
@@ -336,8 +388,7 @@ final class CollectScriptTest {
     @Test
     void aCutOffScriptRunsNothing() throws IOException {
         Path witness = Files.createTempDirectory("holdfast-witness");
-        CollectScript touching =
-                CollectScript.of(List.of(command("x.touch", "touch " + Shell.quote(witness + "/touched"), 5)));
+        CollectScript touching = script(List.of(command("x.touch", "touch " + Shell.quote(witness + "/touched"), 5)));
         byte[] input = input(touching);
         // Up to the call of the function in the last line.
         int end = input.length - "main\n".length();
@@ -354,10 +405,10 @@ final class CollectScriptTest {
     /** Often, since it depends on what the script does just then. */
     @RepeatedTest(20)
     void aScriptThatIsTerminatedLeavesNothingBehind() throws IOException, InterruptedException {
-        CollectScript hanging = CollectScript.of(List.of(command("x.hanging", "echo $$; sleep 20", 30)));
+        CollectScript hanging = script(List.of(command("x.hanging", "echo $$; sleep 20", 30)));
         Process process = start(hanging);
         process.getOutputStream().write(input(hanging));
-        process.getOutputStream().flush();
+        process.getOutputStream().close();
         // Its first line is there once it runs; its directory is made right after.
         StringBuilder said = new StringBuilder();
         while (said.indexOf(hanging.nonce() + " hello ") < 0) {
@@ -379,8 +430,7 @@ final class CollectScriptTest {
     /** As when the connection breaks: sshd closes the pipe, and the next line of ours has no reader. */
     @Test
     void aScriptWhoseReaderIsGoneLeavesNothingBehind() throws IOException, InterruptedException {
-        CollectScript one =
-                CollectScript.of(List.of(COMMANDS.get(0), command("x.flood", "head -c 900000 /dev/zero", 5)));
+        CollectScript one = script(List.of(COMMANDS.get(0), command("x.flood", "head -c 900000 /dev/zero", 5)));
         Process process = start(one);
         process.getInputStream().close();
         try (OutputStream stdin = process.getOutputStream()) {
@@ -389,7 +439,7 @@ final class CollectScriptTest {
         assertThat(process.waitFor(15, TimeUnit.SECONDS)).isTrue();
         assertThat(isThere(one)).isFalse();
 
-        CollectScript late = CollectScript.of(one.commands());
+        CollectScript late = script(one.commands());
         process = start(late);
         try (OutputStream stdin = process.getOutputStream()) {
             stdin.write(input(late));
@@ -403,12 +453,11 @@ final class CollectScriptTest {
 
     @Test
     void someoneWhoIsNotRootGetsNoFurtherThanTheFirstLine() {
-        CollectScript one = CollectScript.of(List.of(COMMANDS.get(0)));
-        String other = one.text().replace("$(id -u)", "1000");
-        Printed said = run(
-                one,
-                concat((one.nonce() + "\n").getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8)));
-        Frames read = Frames.parse(one, said.out());
+        CollectScript one = script(List.of(COMMANDS.get(0)));
+        String other = new String(concat(one.parts(Encoding.PLAIN).toArray(byte[][]::new)), StandardCharsets.UTF_8)
+                .replace("$(id -u)", "1000");
+        Printed said = run(one, concat((one.nonce() + "\n").getBytes(StandardCharsets.UTF_8), encoding.encode(other)));
+        Frames read = parse(one, said.out());
         assertThat(read.uid()).contains(1000);
         assertThat(read.answers()).isEmpty();
     }
@@ -416,7 +465,7 @@ final class CollectScriptTest {
     @Test
     void twoProbesMayNotShareAName() {
         List<ProbeCommand> twice = new ArrayList<>(List.of(COMMANDS.get(0), command("a.plain", "echo other", 5)));
-        assertThatThrownBy(() -> CollectScript.of(twice)).hasMessageContaining("share a name");
+        assertThatThrownBy(() -> script(twice)).hasMessageContaining("share a name");
     }
 
     private static byte[] concat(byte[]... parts) {
@@ -428,7 +477,9 @@ final class CollectScriptTest {
     }
 
     /** What goes to standard input where no password is needed. */
-    private static byte[] input(CollectScript script) {
-        return (script.nonce() + "\n" + script.text()).getBytes(StandardCharsets.UTF_8);
+    private byte[] input(CollectScript script) {
+        return concat(
+                (script.nonce() + "\n").getBytes(StandardCharsets.UTF_8),
+                concat(script.parts(encoding).toArray(byte[][]::new)));
     }
 }

@@ -10,6 +10,7 @@ import holdfast.journal.JournalEnd;
 import holdfast.journal.JournalException;
 import holdfast.journal.Runs;
 import holdfast.memory.KeptAnswer;
+import holdfast.memory.LastVisit;
 import holdfast.memory.Memory;
 import holdfast.report.json.JsonReport;
 import holdfast.result.ClusterResult;
@@ -565,12 +566,23 @@ abstract class StoreContract {
         KeptAnswer second = new KeptAnswer("q", now, "");
         KeptAnswer old = new KeptAnswer("q", now.minus(Duration.ofDays(31)), "old");
         try (Store store = open()) {
-            assertThat(store.answers("pve1 SHA256:x")).isEmpty();
-            store.keepAnswers(Map.of("pve1 SHA256:x", Map.of("dear", first, "log", first)));
-            store.keepAnswers(Map.of("pve1 SHA256:x", Map.of("log", second), "pve2 SHA256:x", Map.of("log", old)));
-            assertThat(store.answers("pve1 SHA256:x"))
+            assertThat(store.lastVisit("pve1").kept()).isEmpty();
+            assertThat(store.lastVisit("pve1").packed()).isEmpty();
+            store.keepVisits(
+                    Map.of("pve2", new LastVisit(Map.of("log", old), new byte[] {2})), /* isLast= */ true, old.at());
+            store.keepVisits(
+                    Map.of("pve1", new LastVisit(Map.of("dear", first, "log", first), new byte[0])),
+                    /* isLast= */ false,
+                    now);
+            assertThat(store.lastVisit("pve1").packed()).isEmpty();
+            assertThat(store.lastVisit("pve2").packed()).containsExactly(2);
+            store.keepVisits(
+                    Map.of("pve1", new LastVisit(Map.of("log", second), new byte[] {0, -1})), /* isLast= */ true, now);
+            assertThat(store.lastVisit("pve1").kept())
                     .containsExactlyInAnyOrderEntriesOf(Map.of("dear", first, "log", second));
-            assertThat(store.answers("pve2 SHA256:x")).isEmpty();
+            assertThat(store.lastVisit("pve1").packed()).containsExactly(0, -1);
+            assertThat(store.lastVisit("pve2").kept()).isEmpty();
+            assertThat(store.lastVisit("pve2").packed()).isEmpty();
             assertThat(store.verify(Claims.NONE).faults()).isEmpty();
         }
     }
@@ -809,6 +821,7 @@ abstract class StoreContract {
             statement.executeUpdate("DROP TABLE api_use");
             statement.executeUpdate("DROP TABLE answer");
             statement.executeUpdate("DROP TABLE part");
+            statement.executeUpdate("DROP TABLE visit");
             statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 1");
         }
         try (Store store = open()) {
@@ -831,12 +844,29 @@ abstract class StoreContract {
         try (Connection connection = behind();
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("DROP TABLE part");
+            statement.executeUpdate("DROP TABLE visit");
             statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 3");
         }
         try (Store store = open()) {
             assertThat(store.addPart(new Round("fleet", "", 2), 1, run, NOW)).containsExactly(2);
             assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
             assertThat(store.verify(Claims.NONE).faults()).isEmpty();
+        }
+    }
+
+    /** The fourth tables had what is dear to ask, and no other answers. */
+    @Test
+    void aStoreWithoutVisitsKeepsItsAnswers() throws StoreException, SQLException {
+        open().close();
+        try (Connection connection = behind();
+                Statement statement = connection.createStatement()) {
+            statement.executeUpdate("DROP TABLE visit");
+            statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 4");
+            statement.executeUpdate("INSERT INTO answer VALUES ('pve1', 'dear', 'q', 7, 'text')");
+        }
+        try (Store store = open()) {
+            assertThat(store.lastVisit("pve1").kept())
+                    .isEqualTo(Map.of("dear", new KeptAnswer("q", Instant.ofEpochMilli(7), "text")));
         }
     }
 

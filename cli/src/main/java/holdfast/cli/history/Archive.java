@@ -12,7 +12,6 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.journal.JournalEnd;
 import holdfast.journal.JournalException;
-import holdfast.memory.KeptAnswer;
 import holdfast.memory.KnownClusters;
 import holdfast.memory.Memory;
 import holdfast.report.ReportFormat;
@@ -22,7 +21,6 @@ import holdfast.result.Merge;
 import holdfast.result.Run;
 import holdfast.result.Shard;
 import holdfast.result.TrendPoint;
-import holdfast.run.Past;
 import holdfast.store.Approval;
 import holdfast.store.Filter;
 import holdfast.store.Round;
@@ -68,7 +66,6 @@ public final class Archive implements AutoCloseable {
     private final boolean counted;
     private boolean broken;
     private boolean incomplete;
-    private boolean forgetful;
 
     /** @param counted whether somebody relies on it, so that a run which cannot be stored is a failure */
     private Archive(Optional<Store> store, Notices notices, boolean counted) {
@@ -489,58 +486,13 @@ public final class Archive implements AutoCloseable {
         return String.join(", ", ranges);
     }
 
-    /** What earlier scans learned of who uses a cluster's API; nothing where that cannot be read, which is told. */
-    private Memory memory(String cluster) {
-        try {
-            return store.isEmpty() ? Memory.NONE : store.get().memory(cluster);
-        } catch (StoreException e) {
-            notices.trouble("who used the API before this scan is not known: " + e.why());
-            return Memory.NONE;
-        }
-    }
-
     /**
      * What earlier scans left for one that is made now.
      *
-     * @param deep whether it asks again for what was answered today
+     * @param deep whether all is asked for and sent again
      */
-    public Past past(boolean deep) {
-        return new Past() {
-            @Override
-            public Memory ofCluster(String cluster) {
-                return memory(cluster);
-            }
-
-            @Override
-            public Map<String, KeptAnswer> ofMachine(String machine) {
-                return deep ? Map.of() : answers(machine);
-            }
-        };
-    }
-
-    /** A store is for one thread at a time. */
-    private synchronized Map<String, KeptAnswer> answers(String machine) {
-        try {
-            return store.isEmpty() ? Map.of() : store.get().answers(machine);
-        } catch (StoreException e) {
-            if (!forgetful) {
-                notices.trouble("all is asked again, since the answers before cannot be read: " + e.why());
-            }
-            forgetful = true;
-            return Map.of();
-        }
-    }
-
-    /** Keeps what later scans need not ask for again. */
-    public void keepAnswers(Map<String, Map<String, KeptAnswer>> answers) {
-        if (store.isEmpty() || answers.isEmpty()) {
-            return;
-        }
-        try {
-            store.get().keepAnswers(answers);
-        } catch (StoreException e) {
-            notices.trouble("the next scan will ask all again, since the answers could not be stored: " + e.why());
-        }
+    public StoredPast past(boolean deep) {
+        return new StoredPast(store, notices, deep);
     }
 
     /** Remembers who used the API of each cluster, for the scans to come. */

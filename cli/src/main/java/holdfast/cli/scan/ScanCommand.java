@@ -1,5 +1,6 @@
 package holdfast.cli.scan;
 
+import holdfast.access.ApiUse;
 import holdfast.check.Check;
 import holdfast.check.Severity;
 import holdfast.checks.Catalogue;
@@ -12,6 +13,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.StoredPast;
 import holdfast.cli.notify.Notifier;
 import holdfast.cli.notify.NotifyOptions;
 import holdfast.cli.options.CheckSelection;
@@ -39,6 +41,7 @@ import holdfast.template.Templates;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -106,7 +109,10 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
             description = "also compare the inventory with the clusters' own lists of their members")
     private boolean discover;
 
-    @Option(names = "--deep", description = "ask again for what is dear to ask, and was answered earlier on this day")
+    @Option(
+            names = "--deep",
+            description =
+                    "ask again for what is dear and was answered earlier on this day, and have all answers sent whole")
     private boolean deep;
 
     @Spec
@@ -198,8 +204,7 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
                 archive.keep(run, Optional.empty());
                 kept = new Archive.Kept(Optional.of(run), Optional.empty());
             }
-            archive.remember(visit.result().uses());
-            archive.keepAnswers(visit.result().answers());
+            archive.remember(visit.uses());
             Function<ReportFormat, Reported> reported = format ->
                     options.heading.on(archive.reported(run, format == ReportFormat.JSON ? drift : compared, format));
             if (options.printed().isPresent()) {
@@ -224,8 +229,8 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
         }
     }
 
-    /** The run, and what it was made from. */
-    private record Visit(Run run, Scan.Result result) {}
+    /** The run, and who used the API of its clusters. */
+    private record Visit(Run run, Map<String, ApiUse> uses) {}
 
     @SuppressWarnings("try") // what is said on Ctrl-C is only there to be closed
     private Visit visit(
@@ -245,15 +250,17 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
                         "holdfast: interrupted; a scan changes nothing, so nothing is left half done"));
                 Connector connector = ssh.connector(screen, progress, notices);
                 LiveProgress live = progress.start(hosts.size())) {
+            StoredPast past = archive.past(deep);
             Scan scan = new Scan(
                             new Sessions(connector, sudoPassword, Clock.systemUTC()),
                             checks,
                             options.forks.visits(),
                             live,
                             new Templates(Catalogue.class.getClassLoader()))
-                    .remembering(archive.past(deep));
+                    .remembering(past);
             List<Assignment> assignments = ssh.assignments(hosts, notices, notices.once(options.verbose()));
             Scan.Result result = scan.run(assignments);
+            past.finish();
             Alias.words(result.aliases()).ifPresent(notices);
             Run run = new Run(
                             RunOptions.runId(started),
@@ -268,7 +275,7 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
             if (discover) {
                 run = run.withDiscovery(Comparison.of(Candidates.of(loaded.hosts(), result)));
             }
-            return new Visit(run, result);
+            return new Visit(run, result.uses());
         }
     }
 }

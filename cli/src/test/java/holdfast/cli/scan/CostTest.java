@@ -60,13 +60,26 @@ final class CostTest {
                             + node.knownHostsLine().replace(":" + node.port(), ":" + relay.port())
                             + "\n");
             Path inventory = Files.writeString(directory.resolve("hosts"), node.name() + "\n");
-            Invocation run =
-                    Invocation.of("scan", "-i", inventory.toString(), "-F", config.toString(), "--format", "json");
-            assertThat(run.json().get("nodes").get(0).get("status").asString()).isEqualTo("ok");
+            String[] scan = {"scan", "-i", inventory.toString(), "-F", config.toString(), "--format", "json"};
+            assertThat(Invocation.of(scan)
+                            .json()
+                            .get("nodes")
+                            .get(0)
+                            .get("status")
+                            .asString())
+                    .isEqualTo("ok");
             counted.put("connections", (long) relay.connections.get());
             counted.put("round-trips", (long) relay.roundTrips.get());
             counted.put("bytes-sent", relay.sent.get());
-            counted.put("bytes-received", relay.received.get());
+            counted.put("bytes-received", relay.received.getAndSet(0));
+            assertThat(Invocation.of(scan)
+                            .json()
+                            .get("nodes")
+                            .get(0)
+                            .get("status")
+                            .asString())
+                    .isEqualTo("ok");
+            counted.put("bytes-received-again", relay.received.get());
         }
     }
 

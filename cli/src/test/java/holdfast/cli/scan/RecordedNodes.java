@@ -1,6 +1,7 @@
 package holdfast.cli.scan;
 
 import holdfast.cli.Invocation;
+import holdfast.lab.embedded.Input;
 import holdfast.lab.embedded.PracticeCluster;
 import holdfast.lab.embedded.PracticeNode;
 import java.io.IOException;
@@ -165,13 +166,17 @@ final class RecordedNodes implements AutoCloseable {
                 + Integer.parseInt(octets[3])
                 - 1;
         int cluster = number / answers.size();
-        Instant now = Instant.now();
         String said = answers.get(number % answers.size())
                 .replace("NONCE", nonce)
                 .replace(MACHINE, "%032x".formatted(number + 1))
                 .replace("practice", "prac%04d".formatted(cluster % 10_000))
                 .replace("192.0.2.", "1%02d.%d.%d.".formatted(cluster / 100 % 100, cluster / 10 % 10, cluster % 10));
-        return CLOCK.matcher(said).replaceFirst("$1%d.%09d".formatted(now.getEpochSecond(), now.getNano()));
+        return CLOCK.matcher(said).replaceFirst("$1" + clock());
+    }
+
+    private static String clock() {
+        Instant now = Instant.now();
+        return "%d.%09d".formatted(now.getEpochSecond(), now.getNano());
     }
 
     /** Says what was recorded, once the whole script is there. */
@@ -213,11 +218,15 @@ final class RecordedNodes implements AutoCloseable {
                     return;
                 }
                 try {
-                    String input = new String(stdin.readAllBytes(), StandardCharsets.ISO_8859_1);
+                    String input = new Input(stdin.readAllBytes()).text();
                     String address = ((InetSocketAddress) local(channel.getSession()))
                             .getAddress()
                             .getHostAddress();
-                    stdout.write(nodes.answer(address, nonce(input)).getBytes(StandardCharsets.ISO_8859_1));
+                    // One line alone asks for the clock once more.
+                    String answer = input.indexOf('\n') == input.length() - 1
+                            ? input.strip() + " " + clock() + "\n"
+                            : nodes.answer(address, nonce(input));
+                    stdout.write(answer.getBytes(StandardCharsets.ISO_8859_1));
                     stdout.flush();
                     exit.onExit(0);
                 } catch (IOException e) {

@@ -71,7 +71,7 @@ public final class PracticeNode implements AutoCloseable {
     /** More than a test's runs print; whoever prints more than this is told, so that nobody looks through a part. */
     private static final int RECORDED_LIMIT = 64 * 1024 * 1024;
 
-    /** One command: its line, what was sent to its standard input, and all that it printed on both streams. */
+    /** One command: its line, what was sent to its standard input (unpacked), and all that it printed on both streams. */
     public static final class Exchange {
         private final String line;
         private final String input;
@@ -284,9 +284,8 @@ public final class PracticeNode implements AutoCloseable {
         return List.copyOf(exchanges);
     }
 
-    Exchange exchange(String line, byte[] input) {
-        Exchange exchange =
-                new Exchange(line, recording ? new String(input, StandardCharsets.ISO_8859_1) : "", recording);
+    Exchange exchange(String line, Input input) {
+        Exchange exchange = new Exchange(line, recording ? input.text() : "", recording);
         if (recording) {
             exchanges.add(exchange);
         }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +77,7 @@ final class TreeCommand implements Command {
             return;
         }
         try {
-            byte[] input = stdin.readNBytes(INPUT_LIMIT);
+            Input input = new Input(stdin.readNBytes(INPUT_LIMIT));
             PracticeNode.Exchange exchange = node.exchange(line, input);
             stdout = exchange.copying(stdout);
             stderr = exchange.copying(stderr);
@@ -101,7 +100,7 @@ final class TreeCommand implements Command {
         }
     }
 
-    private int serve(ChannelSession channel, byte[] input, OutputStream to, OutputStream stderr, List<Fault> faults)
+    private int serve(ChannelSession channel, Input input, OutputStream to, OutputStream stderr, List<Fault> faults)
             throws IOException, InterruptedException {
         OutputStream stdout = to;
         int budget = Integer.MAX_VALUE;
@@ -145,13 +144,12 @@ final class TreeCommand implements Command {
                 // The client is gone.
             }
         });
-        String script = new String(input, StandardCharsets.UTF_8);
         try (OutputStream childIn = child.getOutputStream()) {
-            childIn.write(tree.redirected(script).getBytes(StandardCharsets.UTF_8));
+            input.write(tree::redirected, childIn);
         } catch (IOException e) {
             // It may end without reading everything.
         }
-        Sink sink = script.contains(SIZES_ARE_TOLD) ? new Sink(null) : new Sink(tree);
+        Sink sink = input.text().contains(SIZES_ARE_TOLD) ? new Sink(null) : new Sink(tree);
         byte[] buffer = new byte[8192];
         try (InputStream childOut = child.getInputStream()) {
             for (int n = childOut.read(buffer); n >= 0; n = childOut.read(buffer)) {

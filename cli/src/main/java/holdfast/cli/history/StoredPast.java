@@ -1,0 +1,89 @@
+package holdfast.cli.history;
+
+import holdfast.cli.console.Notices;
+import holdfast.memory.LastVisit;
+import holdfast.memory.Memory;
+import holdfast.run.Past;
+import holdfast.store.Store;
+import holdfast.store.StoreException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** What scans leave for each other in the history. It is for one thread at a time; what goes wrong is told, and stops no scan. */
+public final class StoredPast implements Past {
+
+    /** About so many bytes of answers are written at once, while other nodes are still waited for. */
+    private static final int BATCH = 512 * 1024;
+
+    private final Optional<Store> store;
+    private final Notices notices;
+    private final boolean deep;
+    private final Map<String, LastVisit> pending = new HashMap<>();
+    private long pendingBytes;
+    private boolean hasKept;
+    private boolean unreadable;
+    private boolean unwritable;
+
+    /** @param deep whether all is asked for and sent again */
+    StoredPast(Optional<Store> store, Notices notices, boolean deep) {
+        this.store = store;
+        this.notices = notices;
+        this.deep = deep;
+    }
+
+    @Override
+    public synchronized Memory ofCluster(String cluster) {
+        try {
+            return store.isEmpty() ? Memory.NONE : store.get().memory(cluster);
+        } catch (StoreException e) {
+            notices.trouble("who used the API before this scan is not known: " + e.why());
+            return Memory.NONE;
+        }
+    }
+
+    @Override
+    public synchronized LastVisit ofMachine(String machine) {
+        try {
+            return deep || unreadable || store.isEmpty()
+                    ? LastVisit.NONE
+                    : store.get().lastVisit(machine);
+        } catch (StoreException e) {
+            unreadable = true;
+            notices.trouble("all is asked again, since the answers before cannot be read: " + e.why());
+            return LastVisit.NONE;
+        }
+    }
+
+    @Override
+    public synchronized void keep(String machine, LastVisit visit) {
+        hasKept = true;
+        pending.put(machine, visit);
+        pendingBytes += visit.packed().length;
+        visit.kept().values().forEach(answer -> pendingBytes += answer.text().length());
+        if (pendingBytes >= BATCH) {
+            write(/* isLast= */ false);
+        }
+    }
+
+    /** Writes what is still waiting, when all nodes were visited. */
+    public synchronized void finish() {
+        if (hasKept) {
+            write(/* isLast= */ true);
+        }
+    }
+
+    private void write(boolean isLast) {
+        try {
+            if (store.isPresent() && !unwritable) {
+                store.get().keepVisits(pending, isLast, Instant.now());
+            }
+        } catch (StoreException e) {
+            unwritable = true;
+            notices.trouble("the next scan will ask all again, since the answers could not be stored: " + e.why());
+        }
+        pending.clear();
+        pendingBytes = 0;
+    }
+}

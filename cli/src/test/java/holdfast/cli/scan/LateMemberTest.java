@@ -1,0 +1,51 @@
+package holdfast.cli.scan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.OwnState;
+import holdfast.lab.embedded.Fault;
+import holdfast.lab.embedded.PracticeCluster;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** A cluster is judged as soon as it looks whole; who comes later counts all the same. */
+final class LateMemberTest extends OwnState {
+
+    @Test
+    void aRemovedMemberThatAnswersLastIsJudgedAsIfItHadBeenFirst() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+            cluster.remove(cluster.node(3));
+            JsonNode others = clusters(cluster, "-l", "pve1,pve2");
+            // One after the other: the first two are all that they know of.
+            JsonNode late = clusters(cluster, "-f", "1");
+            cluster.node(1).fault(new Fault.Slow(Duration.ofSeconds(3)));
+            JsonNode early = clusters(cluster, "-f", "3");
+
+            assertThat(late).hasSize(1).isEqualTo(early);
+            assertThat(late.get(0).get("members")).hasSize(3);
+            assertThat(late.get(0).get("findings")).isNotEqualTo(others.get(0).get("findings"));
+        }
+    }
+
+    private static JsonNode clusters(PracticeCluster cluster, String option, String value) {
+        return Invocation.of(
+                        "scan",
+                        "-i",
+                        cluster.inventory().toString(),
+                        "-F",
+                        cluster.sshConfig().toString(),
+                        "--format",
+                        "json",
+                        "--store",
+                        "none",
+                        "--checks",
+                        "cluster.config,cluster.partition",
+                        option,
+                        value)
+                .json()
+                .get("clusters");
+    }
+}

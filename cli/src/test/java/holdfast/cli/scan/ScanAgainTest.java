@@ -1,0 +1,102 @@
+package holdfast.cli.scan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.OwnState;
+import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.PracticeNode;
+import java.io.IOException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** What goes to a node and back when it has been asked before, and that no verdict is another for it. */
+final class ScanAgainTest extends OwnState {
+
+    private static final String CHECK = "sshd.password-authentication";
+    private static final String AS_BEFORE = "read anew, and as before by digest: sshd.effective";
+
+    /** A line of sshd's answer. */
+    private static final String SAID = "passwordauthentication no";
+
+    private static JsonNode scan(PracticeCluster cluster, String checks, String... more) {
+        return Invocation.of(Stream.concat(
+                                Stream.of(
+                                        "scan",
+                                        "-i",
+                                        cluster.inventory().toString(),
+                                        "-F",
+                                        cluster.sshConfig().toString(),
+                                        "--format",
+                                        "json",
+                                        "--checks",
+                                        checks),
+                                Stream.of(more))
+                        .toArray(String[]::new))
+                .json();
+    }
+
+    private static JsonNode finding(PracticeCluster cluster, String... more) {
+        return scan(cluster, CHECK, more).get("nodes").get(0).get("findings").get(0);
+    }
+
+    private static PracticeNode.Exchange last(PracticeNode node) {
+        return node.exchanges().stream()
+                .filter(one -> one.printed().contains(" index\n"))
+                .toList()
+                .getLast();
+    }
+
+    @Test
+    void whatHasNotChangedIsNotSentAgainAndWhatHasIs() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            PracticeNode node = cluster.node(1).record();
+            JsonNode first = finding(cluster);
+            assertThat(first.get("status").asString()).isEqualTo("pass");
+            assertThat(first.get("evidence")).isEmpty();
+            assertThat(last(node).line()).contains("gzip");
+            assertThat(last(node).printed()).contains(SAID);
+
+            // A scan of other checks in between forgets nothing.
+            scan(cluster, "time.synchronized");
+            JsonNode second = finding(cluster);
+            assertThat(last(node).printed()).doesNotContain(SAID);
+            assertThat(second.get("evidence")).extracting(JsonNode::asString).containsExactly(AS_BEFORE);
+            assertThat(second.get("fingerprint")).as("that is no drift").isEqualTo(first.get("fingerprint"));
+
+            assertThat(finding(cluster, "--deep")).isEqualTo(first);
+            assertThat(last(node).printed()).contains(SAID);
+
+            node.file("/etc/ssh/sshd_config", "PasswordAuthentication yes\n");
+            JsonNode changed = finding(cluster);
+            assertThat(changed.get("status").asString()).isEqualTo("fail");
+            assertThat(changed.toString()).doesNotContain(AS_BEFORE);
+            assertThat(finding(cluster).toString()).contains("\"fail\"", AS_BEFORE);
+        }
+    }
+
+    @Test
+    void aNodeWithoutGzipAndSha256sumIsReadAllTheSame() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            JsonNode first = finding(cluster);
+            PracticeNode node = cluster.node(1)
+                    .without("/bin/gzip")
+                    .without("/bin/sha256sum")
+                    .record();
+
+            assertThat(finding(cluster)).isEqualTo(first);
+            assertThat(last(node).line()).doesNotContain("gzip");
+            assertThat(last(node).printed()).contains(SAID);
+        }
+    }
+
+    @Test
+    void aClusterSaysOfHowManyMembersAnAnswerIsAsBefore() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+            scan(cluster, "access.consistency", "-l", "pve2");
+            assertThat(scan(cluster, "access.consistency").get("clusters").toString())
+                    .contains("access.files (1 of 2 members)");
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package holdfast.run;
+
+import holdfast.inventory.Assignment;
+import holdfast.proxmox.Membership;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Tells when all members of a cluster have answered, as far as they say themselves who belongs to it. Whether that was all is known
+ * at the end alone: a second name of a member may still come, or one that was removed and does not know it.
+ */
+final class Arrivals {
+
+    private final IdentityHashMap<Assignment, Integer> places = new IdentityHashMap<>();
+    private final Map<Cluster, List<Visited>> waiting = new HashMap<>();
+
+    private record Cluster(Optional<String> authority, Optional<String> name) {}
+
+    Arrivals(List<Assignment> inventory) {
+        inventory.forEach(assignment -> places.put(assignment, places.size()));
+    }
+
+    /** Those for whom this node was the last one missing, itself among them, in the inventory's order. */
+    synchronized List<Visited> completedBy(Visited node) {
+        if (node.clustered().isEmpty()) {
+            return List.of(node);
+        }
+        Membership membership = node.clustered().get();
+        Cluster cluster = new Cluster(node.authority, membership.clusterName());
+        List<Visited> members = waiting.computeIfAbsent(cluster, first -> new ArrayList<>());
+        members.add(node);
+        Set<String> missing = new HashSet<>(membership.memberNames());
+        members.forEach(
+                member -> missing.remove(member.clustered().orElseThrow().nodeName()));
+        if (!missing.isEmpty()) {
+            return List.of();
+        }
+        waiting.remove(cluster);
+        members.sort(Comparator.comparingInt(member -> places.getOrDefault(member.assignment, 0)));
+        return members;
+    }
+}

@@ -1,0 +1,182 @@
+package holdfast.run;
+
+import holdfast.access.AccessFiles;
+import holdfast.access.AccessLog;
+import holdfast.access.ApiUse;
+import holdfast.check.Check;
+import holdfast.check.Judge;
+import holdfast.check.Verdict;
+import holdfast.memory.Memory;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.Source;
+import holdfast.proxmox.Membership;
+import holdfast.proxmox.NodeFacts;
+import holdfast.proxmox.Quorum;
+import holdfast.result.ClusterResult;
+import holdfast.result.Finding;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Puts the checks to what was read: those of a node to each node, and those of a cluster to each datacenter. */
+final class Assessor {
+
+    private final List<Check<?>> checks;
+    private final Findings findings;
+
+    Assessor(List<Check<?>> checks, Findings findings) {
+        this.checks = checks;
+        this.findings = findings;
+    }
+
+    /**
+     * What came of a datacenter.
+     *
+     * @param findings of the checks of a cluster, in their order
+     * @param count its votes, where it is a cluster
+     * @param use who used its API, where it was asked for its logs
+     */
+    record Together(List<Finding> findings, Optional<ClusterResult.Count> count, Optional<ApiUse> use) {}
+
+    /** What the checks of a node say, in their order. */
+    List<Finding> alone(Visited node, Reading<Source> source) {
+        List<Finding> found = new ArrayList<>();
+        for (Check<?> check : checks) {
+            if (check instanceof Check.OfNode<?> ofNode) {
+                found.add(finding(check, judge(ofNode, node, source), node));
+            }
+        }
+        return List.copyOf(found);
+    }
+
+    Together together(Datacenter datacenter, Memory memory) {
+        List<Visited> members = Visited.machines(datacenter.nodes());
+        List<Judge.Read> read = members.stream()
+                .map(member -> new Judge.Read(member.name(), member.source(memory), member.assignment.policy()))
+                .toList();
+        List<String> names = datacenter.nodes().stream().map(Visited::name).toList();
+        Policy policy = datacenter.nodes().getFirst().assignment.policy();
+        List<Finding> found = new ArrayList<>();
+        for (Check<?> check : checks) {
+            if (check instanceof Check.OfCluster<?> ofCluster) {
+                found.add(datacenter
+                        .cluster()
+                        .map(cluster -> findings.of(
+                                check,
+                                judge(ofCluster, members, read, policy),
+                                waiver -> waiver.namesCluster(cluster.name(), names),
+                                policy,
+                                members))
+                        .orElseGet(() -> withoutCluster(ofCluster, members.getFirst(), read)));
+            }
+        }
+        return new Together(
+                List.copyOf(found),
+                datacenter.cluster().flatMap(cluster -> count(read)),
+                datacenter.key().flatMap(key -> apiUse(read)));
+    }
+
+    /** The findings of a node without a cluster, which has those of both kinds, in the checks' order. */
+    List<Finding> merged(List<Finding> alone, Together together) {
+        Iterator<Finding> ofNode = alone.iterator();
+        Iterator<Finding> ofCluster = together.findings().iterator();
+        List<Finding> all = new ArrayList<>();
+        checks.forEach(check -> all.add(check instanceof Check.OfNode<?> ? ofNode.next() : ofCluster.next()));
+        return all;
+    }
+
+    private Finding finding(Check<?> check, Verdict verdict, Visited node) {
+        return findings.of(
+                check, verdict, waiver -> waiver.names(List.of(node.name())), node.assignment.policy(), List.of(node));
+    }
+
+    private static <F> Verdict judge(Check.OfNode<F> check, Visited node, Reading<Source> source) {
+        return notProxmox(check, node).orElseGet(() -> switch (source) {
+            case Reading.Known<Source>(var known) ->
+                Judge.node(check, node.questions.probe(check), known, node.assignment.policy());
+            case Reading.Unknown<Source>(var why) -> new Verdict.Unknown(why);
+        });
+    }
+
+    private static <F> Verdict judge(
+            Check.OfCluster<F> check, List<Visited> members, List<Judge.Read> read, Policy policy) {
+        IdentityHashMap<Policy, Probe<F>> probes = new IdentityHashMap<>(2);
+        members.forEach(member -> probes.put(member.assignment.policy(), member.questions.probe(check)));
+        return Judge.cluster(check, own -> Objects.requireNonNull(probes.get(own)), read, policy);
+    }
+
+    private Finding withoutCluster(Check.OfCluster<?> check, Visited node, List<Judge.Read> read) {
+        Verdict verdict = notProxmox(check, node).orElseGet(() -> switch (node.membership) {
+            case Reading.Known<Membership>(var known) ->
+                check.asksStandalone()
+                        ? judge(check, List.of(node), read, node.assignment.policy())
+                        : standalone(node, known);
+            case Reading.Unknown<Membership>(var why) -> new Verdict.Unknown(why);
+        });
+        return finding(check, verdict, node);
+    }
+
+    private static Verdict standalone(Visited node, Membership membership) {
+        return membership.members() instanceof Reading.Unknown<Membership.Members>(var why) && isProxmox(node)
+                ? Verdict.notApplicable("standalone: there is no corosync.conf (%s)", why)
+                : Verdict.notApplicable("standalone: not a member of a cluster");
+    }
+
+    private static boolean isProxmox(Visited node) {
+        return node.facts instanceof Reading.Known<NodeFacts>(var facts) && facts.isProxmox();
+    }
+
+    private static Optional<Verdict> notProxmox(Check<?> check, Visited node) {
+        return check.info().proxmoxOnly()
+                        && node.facts instanceof Reading.Known<NodeFacts>(var facts)
+                        && !facts.isProxmox()
+                ? Optional.of(Verdict.notApplicable("not a Proxmox VE node: the package pve-manager is not installed"))
+                : Optional.empty();
+    }
+
+    private static Optional<ClusterResult.Count> count(List<Judge.Read> members) {
+        return members.stream()
+                .flatMap(member -> member.source().then(Quorum.PROBE::read) instanceof Reading.Known<Quorum>(var known)
+                        ? Stream.of(known)
+                        : Stream.empty())
+                .max((one, other) -> one.quorate() != other.quorate()
+                        ? Boolean.compare(one.quorate(), other.quorate())
+                        : Integer.compare(one.total(), other.total()))
+                .map(best -> new ClusterResult.Count(
+                        best.quorate(), best.total(), best.expected(), best.needed(), best.margin()));
+    }
+
+    /** Who used the API by these members' logs; nothing where none of them was asked for its log. */
+    private Optional<ApiUse> apiUse(List<Judge.Read> members) {
+        List<AccessLog> logs = new ArrayList<>();
+        Set<String> accounts = new HashSet<>();
+        Set<String> told = new HashSet<>();
+        Set<String> wanted = new HashSet<>();
+        for (Judge.Read member : members) {
+            if (member.source().then(Membership.PROBE::read) instanceof Reading.Known<Membership>(var known)) {
+                wanted.addAll(known.memberNames());
+                if (member.source().then(AccessLog.PROBE::read) instanceof Reading.Known<AccessLog>(var log)) {
+                    logs.add(log);
+                    told.add(known.nodeName());
+                    if (member.source().then(AccessFiles.PROBE::read)
+                            instanceof Reading.Known<AccessFiles>(var files)) {
+                        accounts.addAll(files.config().users().keySet());
+                        accounts.addAll(files.config().tokens().keySet());
+                    }
+                }
+            }
+        }
+        AccessLog log = AccessLog.together(logs);
+        return logs.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ApiUse(log, told.containsAll(wanted) && !log.cut(), accounts, findings.today()));
+    }
+}

@@ -1,0 +1,56 @@
+package holdfast.run;
+
+import holdfast.probe.Reading;
+import holdfast.proxmox.Membership;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The visited nodes that share one {@code /etc/pve}, and are judged as one thing: the members of a cluster, or a node that is known to
+ * be in none, or of which that is not known.
+ *
+ * @param nodes in the inventory's order
+ * @param key what it is remembered by: its CA and its name, since a copy of a node has the CA of the original
+ */
+record Datacenter(List<Visited> nodes, Optional<Clusters.Group<Visited>> cluster, Optional<String> key) {
+
+    /** Those that these nodes make: the clusters in the order of their first members, then the others. */
+    static List<Datacenter> among(List<Visited> visited) {
+        List<Datacenter> all = new ArrayList<>();
+        for (Clusters.Group<Visited> group : Clusters.group(
+                visited.stream().filter(node -> node.clustered().isPresent()).toList(),
+                node -> node.clustered().orElseThrow(),
+                node -> node.authority)) {
+            all.add(new Datacenter(
+                    group.members(), Optional.of(group), group.id().map(authority -> authority + " " + group.name())));
+        }
+        for (Visited node : visited) {
+            if (node.clustered().isEmpty()) {
+                all.add(new Datacenter(
+                        List.of(node),
+                        Optional.empty(),
+                        node.membership instanceof Reading.Known<Membership>(var known)
+                                ? node.authority.map(authority -> authority + " " + known.nodeName())
+                                : Optional.empty()));
+            }
+        }
+        return all.size() == 1 ? all : withoutSharedKeys(all, new HashSet<>(Visited.machines(visited)));
+    }
+
+    /** Copies of a node that kept its name and CA: nobody could tell later whose uses were remembered. */
+    private static List<Datacenter> withoutSharedKeys(List<Datacenter> all, Set<Visited> machines) {
+        Set<String> taken = new HashSet<>();
+        Set<String> shared = new HashSet<>();
+        for (Datacenter one : all) {
+            if (one.nodes.stream().anyMatch(machines::contains)) {
+                one.key.filter(key -> !taken.add(key)).ifPresent(shared::add);
+            }
+        }
+        return all.stream()
+                .map(one -> new Datacenter(one.nodes, one.cluster, one.key.filter(key -> !shared.contains(key))))
+                .toList();
+    }
+}

@@ -1,0 +1,179 @@
+package holdfast.run;
+
+import holdfast.change.Remedy;
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.policy.Waiver;
+import holdfast.result.Finding;
+import holdfast.template.Templates;
+import holdfast.text.Clean;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Makes findings of verdicts: cleaned, waived, and with where their answers came from. Nodes that say the same share one. */
+final class Findings {
+
+    private static final DateTimeFormatter AS_OF = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
+
+    private static final int EVIDENCE = 40;
+    private static final int REMEMBERED = 2000;
+
+    private final Templates templates;
+    private final Clock time;
+    private final boolean isForFix;
+    private final Interner interner;
+    private final Map<Said, Finding> plain = new ConcurrentHashMap<>();
+
+    /** All that a finding is made of, where it is no failure. */
+    private record Said(Check<?> check, Verdict verdict, String asOf, List<String> asBefore) {}
+
+    /** @param isForFix whether they keep their remedies */
+    Findings(Templates templates, Clock time, boolean isForFix, Interner interner) {
+        this.templates = templates;
+        this.time = time;
+        this.isForFix = isForFix;
+        this.interner = interner;
+    }
+
+    /**
+     * @param meant whether a waiver names what was judged
+     * @param judged whose answers the verdict rests on
+     */
+    Finding of(Check<?> check, Verdict verdict, Predicate<Waiver> meant, Policy policy, List<Visited> judged) {
+        Said said = new Said(check, verdict, asOf(check, judged), asBefore(check, judged));
+        return switch (verdict) {
+            case Verdict.Pass pass -> plain(said, Finding.Status.PASS);
+            case Verdict.NotApplicable skipped -> plain(said, Finding.Status.SKIP);
+            case Verdict.Unknown unknown -> plain(said, Finding.Status.UNKNOWN);
+            case Verdict.Fail fail -> {
+                Finding made = failure(said, fail, waiver(check.id(), meant, policy));
+                yield isForFix ? made : interner.intern(made);
+            }
+        };
+    }
+
+    private Finding failure(Said said, Verdict.Fail fail, Optional<Waiver> waiver) {
+        Finding.Status status =
+                waiver.filter(accepted -> !accepted.expiredOn(today())).isPresent()
+                        ? Finding.Status.WAIVED
+                        : Finding.Status.FAIL;
+        Severity severity = fail.severity().orElse(said.check().info().severity());
+        return new Finding(
+                said.check().id(),
+                said.check().info().title(),
+                severity,
+                status,
+                message(said),
+                interner.intern(Clean.line(fail.expected(), 400)),
+                Clean.line(fail.actual(), 400),
+                Stream.concat(
+                                fail.evidence().stream()
+                                        .limit(EVIDENCE)
+                                        .map(line -> interner.intern(Clean.line(line, 400))),
+                                said.asBefore().stream())
+                        .toList(),
+                fail.advice().stream().map(Clean::block).map(interner::intern).toList(),
+                fail.snippet()
+                        .map(snippet -> interner.intern(new Finding.RenderedFile(
+                                snippet.path(), templates.render(snippet.template(), snippet.model())))),
+                isForFix ? fail.remedy() : Optional.empty(),
+                waiver,
+                status == Finding.Status.FAIL && fail.remedy().orElse(null) instanceof Remedy.Steps,
+                Finding.fingerprint(status, severity, fail.comparisonText()));
+    }
+
+    private Finding plain(Said said, Finding.Status status) {
+        Finding known = plain.get(said);
+        if (known != null) {
+            return known;
+        }
+        CheckInfo info = said.check().info();
+        Finding made = new Finding(
+                said.check().id(),
+                info.title(),
+                info.severity(),
+                status,
+                message(said),
+                "",
+                "",
+                said.asBefore(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                Finding.fingerprint(status, info.severity(), said.verdict().comparisonText()));
+        // What names a node is said once, and would only fill this.
+        if (plain.size() >= REMEMBERED) {
+            plain.clear();
+        }
+        plain.put(said, made);
+        return made;
+    }
+
+    private static String message(Said said) {
+        return Clean.line(said.verdict().because(), 1000).concat(said.asOf());
+    }
+
+    /** From when the oldest answer is that the verdict rests on, where it was not asked for at this visit. */
+    private static String asOf(Check<?> check, List<Visited> judged) {
+        Instant oldest = Instant.MAX;
+        for (Visited node : judged) {
+            for (String name : node.questions.names(check)) {
+                Instant given = node.asOf.getOrDefault(name, Instant.MAX);
+                oldest = given.isBefore(oldest) ? given : oldest;
+            }
+        }
+        return oldest.equals(Instant.MAX) ? "" : " (as of " + AS_OF.format(oldest.atOffset(ZoneOffset.UTC)) + " UTC)";
+    }
+
+    /** The line of evidence that tells which of its answers were confirmed and not sent; none where all were sent. */
+    private List<String> asBefore(Check<?> check, List<Visited> judged) {
+        Map<String, Integer> confirmed = new LinkedHashMap<>();
+        for (Visited node : judged) {
+            for (String name : node.questions.names(check)) {
+                if (node.asBefore.contains(name)) {
+                    confirmed.merge(name, 1, Integer::sum);
+                }
+            }
+        }
+        if (confirmed.isEmpty()) {
+            return List.of();
+        }
+        StringJoiner line = new StringJoiner(", ", "read anew, and as before by digest: ", "");
+        confirmed.forEach((name, members) -> line.add(
+                members == judged.size() ? name : "%s (%d of %d members)".formatted(name, members, judged.size())));
+        return interner.intern(List.of(line.toString()));
+    }
+
+    /** The one that holds today, UTC; else the one that expired last. */
+    private Optional<Waiver> waiver(String check, Predicate<Waiver> meant, Policy policy) {
+        LocalDate today = today();
+        List<Waiver> about = policy.waivers().stream()
+                .filter(waiver -> waiver.isAbout(check) && meant.test(waiver))
+                .toList();
+        return about.stream()
+                .filter(waiver -> !waiver.expiredOn(today))
+                .findFirst()
+                .or(() -> about.stream().max(Comparator.comparing(Waiver::expires)));
+    }
+
+    LocalDate today() {
+        return LocalDate.ofInstant(time.instant(), ZoneOffset.UTC);
+    }
+}

@@ -1,0 +1,83 @@
+package holdfast.run;
+
+import holdfast.check.Check;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.probe.ProbeCommand;
+import holdfast.proxmox.Certificates;
+import holdfast.proxmox.Membership;
+import holdfast.proxmox.NodeFacts;
+import holdfast.proxmox.Quorum;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** What the selected checks have to know of the nodes of one policy. */
+final class Questions {
+
+    /** What a report tells of each node and cluster, whatever was selected. */
+    private static final List<Probe<?>> ALWAYS =
+            List.of(NodeFacts.PROBE, Machine.PROBE, Membership.PROBE, Quorum.PROBE, Certificates.PROBE);
+
+    private final Map<Check<?>, Probe<?>> probes = new HashMap<>();
+    private final Map<Check<?>, List<String>> names = new HashMap<>();
+    private final Map<String, ProbeCommand> commands = new LinkedHashMap<>();
+    private final List<ProbeCommand> all;
+
+    /** @param interner of the whole scan */
+    Questions(List<Check<?>> checks, Policy policy, Interner interner) {
+        ALWAYS.forEach(probe -> add(shared(probe, interner)));
+        for (Check<?> check : checks) {
+            Probe<?> probe = shared(check.probe(policy), interner);
+            probes.put(check, probe);
+            names.put(check, add(probe));
+        }
+        all = List.copyOf(commands.values());
+    }
+
+    /** A probe is understood once by its identity, and checks that ask the same make one each. */
+    private static <T> Probe<T> shared(Probe<T> probe, Interner interner) {
+        return interner.intern(probe instanceof Probe.Both<?, ?, T> both ? ofShared(both, interner) : probe);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // identity is what this is about
+    private static <A, B, T> Probe<T> ofShared(Probe.Both<A, B, T> both, Interner interner) {
+        Probe<A> first = shared(both.first(), interner);
+        Probe<B> second = shared(both.second(), interner);
+        // A constant stays itself: it is also read by who does not ask here.
+        return first == both.first() && second == both.second() ? both : Probe.both(first, second, both.combine());
+    }
+
+    /** The names of its commands. */
+    private List<String> add(Probe<?> probe) {
+        List<ProbeCommand> own = probe.commands().toList();
+        for (ProbeCommand command : own) {
+            if (!commands.computeIfAbsent(command.name(), name -> command).equals(command)) {
+                throw new IllegalStateException("two commands share the probe name " + command.name());
+            }
+        }
+        return own.stream().map(ProbeCommand::name).sorted().toList();
+    }
+
+    /** All that has to run, without repeats. */
+    List<ProbeCommand> commands() {
+        return all;
+    }
+
+    /** Whether a command of this name is among them. */
+    boolean asks(String name) {
+        return commands.containsKey(name);
+    }
+
+    @SuppressWarnings("unchecked") // each stands under the check that made it
+    <F> Probe<F> probe(Check<F> check) {
+        return (Probe<F>) Objects.requireNonNull(probes.get(check));
+    }
+
+    /** The names of the commands that a check's verdict rests on. */
+    List<String> names(Check<?> check) {
+        return Objects.requireNonNull(names.get(check));
+    }
+}

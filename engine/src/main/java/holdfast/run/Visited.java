@@ -1,0 +1,139 @@
+package holdfast.run;
+
+import holdfast.inventory.Assignment;
+import holdfast.memory.Memory;
+import holdfast.probe.ClockOffset;
+import holdfast.probe.LoginUsed;
+import holdfast.probe.Reading;
+import holdfast.probe.Source;
+import holdfast.proxmox.Certificates;
+import holdfast.proxmox.Membership;
+import holdfast.proxmox.NodeFacts;
+import holdfast.result.Finding;
+import holdfast.result.NodeResult;
+import holdfast.session.PackedAnswers;
+import holdfast.session.Readings;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** One node of a scan after its visit, as small as it can be; identity matters, two of them may look alike. */
+final class Visited {
+
+    final Assignment assignment;
+    final Questions questions;
+    final Reading<NodeFacts> facts;
+    final Reading<Membership> membership;
+    final Optional<Machine> machine;
+    /** The fingerprint of its CA's certificate. */
+    final Optional<String> authority;
+    /** When the answers were given that were not asked for at this visit, by the probes' names. */
+    final Map<String, Instant> asOf;
+    /** The probes whose output was not sent again. */
+    final Set<String> asBefore;
+
+    private final String address;
+    private final NodeResult.State state;
+    private final Optional<NodeResult.Trouble> trouble;
+    private final long millis;
+    private final Reading<Spooled> answers;
+
+    private record Spooled(Spool.Entry packed, Reading<ClockOffset> clock, Instant now, LoginUsed login) {}
+
+    /** @param away puts its answers, packed, where they can be had again */
+    Visited(
+            NodeReader.NodeReading reading,
+            Questions questions,
+            Function<NodeAnswers, Spool.Entry> away,
+            Interner interner) {
+        this.assignment = reading.assignment();
+        this.questions = questions;
+        this.state = reading.state();
+        this.trouble = reading.trouble();
+        this.millis = reading.millis();
+        Reading<Source> source = reading.source();
+        this.facts = source.then(NodeFacts.PROBE::read);
+        this.membership = source.then(Membership.PROBE::read).then(known -> Reading.known(shared(known, interner)));
+        this.machine = Machine.of(assignment.target(), reading.answers());
+        this.authority = source.then(Certificates.PROBE::read).then(Certificates::authority)
+                        instanceof Reading.Known<Certificates.Certificate>(var known)
+                ? interner.intern(Optional.of(known.fingerprint()))
+                : Optional.empty();
+        Optional<NodeAnswers> said = reading.answers() instanceof Reading.Known<NodeAnswers>(var known)
+                ? Optional.of(known)
+                : Optional.empty();
+        this.address = said.map(NodeAnswers::address).orElse(assignment.target().host());
+        this.asOf = said.map(NodeAnswers::asOf).orElse(Map.of());
+        this.asBefore =
+                interner.intern(said.map(all -> all.readings().asBefore()).orElse(Set.of()));
+        this.answers = reading.answers()
+                .then(all -> Reading.known(new Spooled(
+                        away.apply(all),
+                        all.readings().clock(),
+                        all.readings().now(),
+                        interner.intern(all.readings().login()))));
+    }
+
+    /** Each member has the whole cluster's list. */
+    private static Membership shared(Membership own, Interner interner) {
+        return new Membership(
+                own.nodeName(), interner.intern(own.corosyncText()), interner.intern(own.corosync()), own.members());
+    }
+
+    String name() {
+        return assignment.target().name();
+    }
+
+    /** Its answers, unpacked anew, with what is remembered of its cluster. */
+    Reading<Source> source(Memory memory) {
+        return answers.then(spooled -> {
+            try {
+                Readings readings = new Readings(
+                        PackedAnswers.unpack(spooled.packed().read(), questions::asks),
+                        spooled.clock(),
+                        spooled.now(),
+                        spooled.login());
+                return Reading.known(new RememberingSource(readings, memory));
+            } catch (IOException e) {
+                return Reading.unknown(
+                        "its answers could not be read back from a temporary file of this machine: %s", e);
+            }
+        });
+    }
+
+    /** Its membership, where it is known to be in a cluster. */
+    Optional<Membership> clustered() {
+        return membership instanceof Reading.Known<Membership>(var known) && known.clustered()
+                ? Optional.of(known)
+                : Optional.empty();
+    }
+
+    NodeResult result(Optional<String> cluster, List<Finding> findings) {
+        return new NodeResult(
+                name(),
+                address,
+                cluster,
+                state,
+                trouble,
+                facts instanceof Reading.Known<NodeFacts>(var known) ? Optional.of(known) : Optional.empty(),
+                millis,
+                findings,
+                List.of());
+    }
+
+    /** Those that are another one's machine. */
+    static List<Alias> aliases(List<Visited> nodes) {
+        return Alias.among(nodes.stream().flatMap(node -> node.machine.stream()).toList());
+    }
+
+    /** A machine is one member, with one voice, under however many names. */
+    static List<Visited> machines(List<Visited> nodes) {
+        Set<String> repeated = aliases(nodes).stream().map(Alias::name).collect(Collectors.toSet());
+        return nodes.stream().filter(node -> !repeated.contains(node.name())).toList();
+    }
+}

@@ -1,0 +1,139 @@
+package holdfast.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.probe.Output;
+import holdfast.probe.Reading;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.zip.DataFormatException;
+import java.util.zip.Deflater;
+import java.util.zip.Inflater;
+
+/**
+ * The answers of one visit as a few kilobytes. The form is a byte for its version, the length of the rest when it is inflated, and
+ * then, in zlib's format, for each answer its name and kind, followed by why it is unknown, or by its status and both outputs.
+ */
+public final class PackedAnswers {
+
+    private static final byte VERSION = 1;
+    private static final int HEAD = 1 + Integer.BYTES;
+
+    private static final byte UNKNOWN = 0;
+    private static final byte WHOLE = 1;
+    private static final byte TRUNCATED = 2;
+
+    private PackedAnswers() {}
+
+    public static byte[] pack(Map<String, Reading<Output>> answers) {
+        byte[] plain = plain(answers);
+        ByteBuffer packed =
+                ByteBuffer.allocate(HEAD + plain.length / 2).put(VERSION).putInt(plain.length);
+        Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+        try {
+            deflater.setInput(plain);
+            deflater.finish();
+            deflater.deflate(packed);
+            while (!deflater.finished()) {
+                packed = ByteBuffer.allocate(2 * packed.capacity()).put(packed.flip());
+                deflater.deflate(packed);
+            }
+        } finally {
+            deflater.end();
+        }
+        return Arrays.copyOf(packed.array(), packed.position());
+    }
+
+    private static byte[] plain(Map<String, Reading<Output>> answers) {
+        ByteArrayOutputStream plain = new ByteArrayOutputStream(32 * 1024);
+        try (DataOutputStream out = new DataOutputStream(plain)) {
+            for (Map.Entry<String, Reading<Output>> answer : new TreeMap<>(answers).entrySet()) {
+                write(out, answer.getKey());
+                switch (answer.getValue()) {
+                    case Reading.Unknown<Output>(var why) -> {
+                        out.writeByte(UNKNOWN);
+                        write(out, why);
+                    }
+                    case Reading.Known<Output>(var output) -> {
+                        out.writeByte(output.truncated() ? TRUNCATED : WHOLE);
+                        out.writeInt(output.exit());
+                        write(out, output.stdout());
+                        write(out, output.stderr());
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return plain.toByteArray();
+    }
+
+    private static void write(DataOutputStream out, String text) throws IOException {
+        byte[] bytes = text.getBytes(UTF_8);
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    /** How many bytes they take when they are unpacked, by their own word. */
+    static int length(byte[] packed) {
+        return packed.length > HEAD && packed[0] == VERSION
+                ? Math.max(0, ByteBuffer.wrap(packed).getInt(1))
+                : 0;
+    }
+
+    /**
+     * None at all where they are damaged or of another version.
+     *
+     * @param wanted by the probes' names
+     */
+    public static Map<String, Reading<Output>> unpack(byte[] packed, Predicate<String> wanted) {
+        if (length(packed) == 0) {
+            return Map.of();
+        }
+        ByteBuffer plain = ByteBuffer.allocate(length(packed));
+        Inflater inflater = new Inflater();
+        try {
+            inflater.setInput(packed, HEAD, packed.length - HEAD);
+            inflater.inflate(plain);
+            return inflater.finished() ? answers(plain.flip(), wanted) : Map.of();
+        } catch (DataFormatException | BufferUnderflowException e) {
+            return Map.of();
+        } finally {
+            inflater.end();
+        }
+    }
+
+    private static Map<String, Reading<Output>> answers(ByteBuffer plain, Predicate<String> wanted) {
+        Map<String, Reading<Output>> answers = new HashMap<>();
+        while (plain.hasRemaining()) {
+            String name = read(plain);
+            byte kind = plain.get();
+            Reading<Output> answer = kind == UNKNOWN
+                    ? new Reading.Unknown<>(read(plain))
+                    : Reading.known(new Output(plain.getInt(), read(plain), read(plain), kind != WHOLE));
+            if (wanted.test(name)) {
+                answers.put(name, answer);
+            }
+        }
+        return answers;
+    }
+
+    private static String read(ByteBuffer plain) {
+        int length = plain.getInt();
+        if (length < 0 || length > plain.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        String text = new String(plain.array(), plain.arrayOffset() + plain.position(), length, UTF_8);
+        plain.position(plain.position() + length);
+        return text;
+    }
+}
