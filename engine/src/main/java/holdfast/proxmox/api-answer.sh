@@ -10,6 +10,8 @@ tls() {
         { timeout -k 1 "$1" openssl s_client -ign_eof -showcerts -connect "$ask:$PORT" 2>&1; printf '\nstatus %s\n' "$?"; } |
         awk -v file="$file" '
             function leaf(line) { gsub(/[ \r]/, "", line); return line }
+            # The keys of this session stay here; and without what differs each time, the answer can be as before.
+            /^ +(Session-ID|Master-Key|Resumption PSK|Start Time):|^ +[0-9a-f]+ - |^(Date|Expires): / { next }
             (size += length($0) + 1) <= 65536 { print }
             size > 65536 { exit }
             !ended { if (/^-----BEGIN CERTIFICATE/) inside = 1; if (inside) served = served leaf($0); ended = /^-----END CERTIFICATE/ }

@@ -71,7 +71,7 @@ told("resolved", "getent", "ahosts", $me) unless $named;
 section("fallback", "", needed("/etc/nsswitch.conf") =~ /^hosts:.*\bmyhostname\b/m ? 0 : 1);
 section("own", join "\n", own_addresses());
 
-# What else stands in a line may be a password.
+# What else stands in a line may be a password, and so may a source that is no device.
 my %mounted = map { (split / /)[1] => 1 } split /\n/, slurp("/proc/1/mounts") // give_up("/proc/1/mounts: $!");
 my $mounts = "";
 for (split /\n/, needed("/etc/fstab")) {
@@ -87,7 +87,8 @@ for (split /\n/, needed("/etc/fstab")) {
     }
     $path =~ s/\\([0-7]{3})/chr oct $1/ge;
     my $relaxed = join ",", grep { /^(?:noauto|nofail|_netdev|x-systemd\.automount)$/ } split /,/, $options // "";
-    $mounts .= join("\t", $path !~ m{^/[^:*]*$} || ($type // "") =~ /^fuse/ || -e $path ? "there" : "missing", $mounted{ ($where // "") =~ s{(?<=.)/+$}{}r } ? "mounted" : "apart", $relaxed, $type // "", $what, $where // "none") . "\n";
+    my $there = $path !~ m{^/[^:*]*$} || ($type // "") =~ /^fuse/ || -e $path;
+    $mounts .= join("\t", $there ? "there" : "missing", $mounted{ ($where // "") =~ s{(?<=.)/+$}{}r } ? "mounted" : "apart", $relaxed, $type // "", $there ? "-" : $what, $where // "none") . "\n";
 }
 section("fstab", $mounts);
 # Proxmox VE's own service puts it in the place of the other one with the next start.

@@ -33,7 +33,8 @@ for my $user (@people) {
     my $answer = settings_of($user);
     my $strict = $answer =~ /^strictmodes yes$/m;
     $authorities{$_} = 1 for $answer =~ /^trustedusercakeys (?!none$)(.*)$/mg;
-    $commands{$_} = 1 for $answer =~ /^(authorizedkeyscommand (?!none$).*)$/mg;
+    # Its arguments may hold a password.
+    $commands{$_} = 1 for $answer =~ /^(authorizedkeyscommand (?!none$)\S+)/mg;
     for my $file (grep { $_ ne "none" } split ' ', ($answer =~ /^authorizedkeysfile (.*)$/m)[0] // "") {
         $file =~ s/%([%huU])/{ "%" => "%", h => $home, u => $user, U => $uid }->{$1}/ge;
         push @files, [$user, $file =~ m{^/} ? $file : "$home/$file", $home, $uid, $gid, $strict];
