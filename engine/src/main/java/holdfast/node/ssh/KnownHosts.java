@@ -9,8 +9,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -18,9 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One known_hosts file. Reading it only sorts its lines by their host field; a line is taken apart when its host is
@@ -29,13 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class KnownHosts {
 
     private static final long SIZE_LIMIT = 64 << 20;
-    private static final String HASHED = "|1|";
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Path file;
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<String, List<Raw>> exact = new HashMap<>();
-    private final List<Raw> hashed = new ArrayList<>();
+    private final HashedHosts<Raw> hashed = new HashedHosts<>();
     private final List<Raw> patterns = new ArrayList<>();
     private int lines;
 
@@ -110,18 +103,10 @@ final class KnownHosts {
 
     /** The lines that apply to a name, in their order. */
     List<Entry> find(String name) {
-        List<Raw> found = new ArrayList<>();
+        List<Raw> found = new ArrayList<>(hashed.find(name));
         lock.lock();
         try {
             found.addAll(exact.getOrDefault(name.toLowerCase(Locale.ROOT), List.of()));
-            if (!hashed.isEmpty()) {
-                Hasher hasher = new Hasher();
-                for (Raw raw : hashed) {
-                    if (hasher.matches(raw.hosts, name)) {
-                        found.add(raw);
-                    }
-                }
-            }
             for (Raw raw : patterns) {
                 if (Patterns.matchesHost(name, raw.hosts)) {
                     found.add(raw);
@@ -138,7 +123,7 @@ final class KnownHosts {
 
     /** Appends a line as {@code ssh} would; the file and its directory are made when they are missing. */
     void add(String name, String type, byte[] blob, boolean hash) throws IOException {
-        String host = hash ? new Hasher().hash(name) : name;
+        String host = hash ? HashedHosts.hash(name) : name;
         String line = host + " " + type + " " + Base64.getEncoder().encodeToString(blob);
         lock.lock();
         try {
@@ -197,9 +182,7 @@ final class KnownHosts {
         String hosts = line.substring(0, end);
         Raw raw = new Raw(marker, hosts, line.substring(end), number);
         if (hosts.startsWith("|")) {
-            if (hosts.startsWith(HASHED)) {
-                hashed.add(raw);
-            }
+            hashed.add(hosts, raw);
             return;
         }
         String[] names = hosts.split(",", -1);
@@ -240,51 +223,5 @@ final class KnownHosts {
             at++;
         }
         return at;
-    }
-
-    /** {@code |1|salt|HMAC-SHA1(salt, name)}. */
-    private static final class Hasher {
-
-        private final Mac mac;
-
-        Hasher() {
-            try {
-                mac = Mac.getInstance("HmacSHA1");
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException(e);
-            }
-        }
-
-        boolean matches(String field, String name) {
-            int bar = field.indexOf('|', HASHED.length());
-            if (bar < 0) {
-                return false;
-            }
-            byte @Nullable [] salt = base64(field.substring(HASHED.length(), bar));
-            return salt != null && salt.length > 0 && field.substring(bar + 1).equals(digest(salt, name));
-        }
-
-        String hash(String name) {
-            byte[] salt = new byte[20];
-            RANDOM.nextBytes(salt);
-            return HASHED + Base64.getEncoder().encodeToString(salt) + "|" + digest(salt, name);
-        }
-
-        private String digest(byte[] salt, String name) {
-            try {
-                mac.init(new SecretKeySpec(salt, "HmacSHA1"));
-                return Base64.getEncoder().encodeToString(mac.doFinal(name.getBytes(StandardCharsets.UTF_8)));
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException(e);
-            }
-        }
-
-        private static byte @Nullable [] base64(String text) {
-            try {
-                return Base64.getDecoder().decode(text);
-            } catch (IllegalArgumentException e) {
-                return null;
-            }
-        }
     }
 }

@@ -66,6 +66,20 @@ class KnownHostsTest {
     }
 
     @Test
+    void whoWasLookedForBeforeFindsHashedLinesThatCameSince() throws Exception {
+        KnownHosts known =
+                read(HashedHosts.hash("pve1") + " " + key(1), "@revoked " + HashedHosts.hash("pve1") + " " + key(2));
+        assertThat(lines(known, "pve1")).containsExactly(1, 2);
+        assertThat(lines(known, "pve2")).isEmpty();
+        known.add("pve2", "ssh-ed25519", blob(3), true);
+        known.add("pve1", "ssh-ed25519", blob(4), true);
+        for (int again = 0; again < 2; again++) {
+            assertThat(lines(known, "pve1")).containsExactly(1, 2, 4);
+            assertThat(lines(known, "pve2")).containsExactly(3);
+        }
+    }
+
+    @Test
     void manyThreadsDoNotMixTheirLines() throws Exception {
         Path file = directory.resolve("known_hosts");
         KnownHosts known = KnownHosts.read(file);
