@@ -15,13 +15,17 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A profile with the policy file merged over it: what the {@code holdfast:} maps of the inventory refine. */
 public final class Policies {
@@ -31,6 +35,9 @@ public final class Policies {
     private final Map<String, Setting> file;
     private final Map<String, Map<String, Setting>> profiles = new LinkedHashMap<>();
     private final List<String> notices = new ArrayList<>();
+
+    /** By what the inventory says: thousands of hosts share a few. */
+    private final Map<Map<String, Setting>, Policy> made = new ConcurrentHashMap<>();
 
     private Policies(Map<String, Setting> file) {
         this.file = file;
@@ -101,11 +108,7 @@ public final class Policies {
         Map<String, Setting> over = PolicyReader.read(holdfast, "holdfast.", problems);
         Map<String, Setting> merged = new LinkedHashMap<>(file);
         merged.putAll(over);
-        Setting named = merged.get("profile");
-        String profile = named == null ? DEFAULT_PROFILE : (String) named.value();
-        Map<String, Setting> all = new LinkedHashMap<>(profiles.getOrDefault(profile, Map.of()));
-        all.putAll(merged);
-        Policy policy = PolicyReader.policy(all);
+        Policy policy = made.computeIfAbsent(over, first -> overItsProfile(merged));
         int warn = policy.certificates().warnDays();
         int fail = policy.certificates().failDays();
         if (fail > warn) {
@@ -120,6 +123,14 @@ public final class Policies {
         return policy;
     }
 
+    private Policy overItsProfile(Map<String, Setting> settings) {
+        Setting named = settings.get("profile");
+        String profile = named == null ? DEFAULT_PROFILE : (String) named.value();
+        Map<String, Setting> all = new LinkedHashMap<>(profiles.getOrDefault(profile, Map.of()));
+        all.putAll(settings);
+        return PolicyReader.policy(all);
+    }
+
     /** One line for each key of a policy, in the order of the reference: the same policies have the same lines. */
     public static List<String> canonical(Policy policy) {
         return PolicyKeys.all().stream()
@@ -129,13 +140,14 @@ public final class Policies {
 
     /** SHA-256, in hex, of the canonical form of these policies by node: what a report keeps of them. */
     public static String digest(Map<String, Policy> byNode) {
-        StringBuilder text = new StringBuilder();
-        new TreeMap<>(byNode)
-                .forEach((node, policy) -> text.append(quoted(node))
-                        .append('\n')
-                        .append(String.join("\n", canonical(policy)))
-                        .append('\n'));
-        return Digests.sha256(text.toString());
+        MessageDigest digest = Digests.newSha256();
+        IdentityHashMap<Policy, byte[]> texts = new IdentityHashMap<>();
+        new TreeMap<>(byNode).forEach((node, policy) -> {
+            digest.update((quoted(node) + "\n").getBytes(StandardCharsets.UTF_8));
+            digest.update(texts.computeIfAbsent(
+                    policy, first -> (String.join("\n", canonical(first)) + "\n").getBytes(StandardCharsets.UTF_8)));
+        });
+        return HexFormat.of().formatHex(digest.digest());
     }
 
     private static String quoted(Object value) {
