@@ -7,10 +7,10 @@ package holdfast.cli;
 final class HeapTrimmer {
 
     /** A small scan never gets there. */
-    private static final long LEAST = 64L << 20;
+    private static final long LEAST = 56L << 20;
 
     /** The young generation, and enough garbage for a collection to be worth its time. */
-    private static final long SLACK = 32L << 20;
+    private static final long SLACK = 28L << 20;
 
     private static final long PAUSE_MILLIS = 200;
 
@@ -29,7 +29,7 @@ final class HeapTrimmer {
                     System.gc();
                     long live = used();
                     // A collection takes as long as there is something alive.
-                    limit = Math.max(LEAST, live + live / 4 + SLACK);
+                    limit = Math.max(LEAST, live + live / 8 + SLACK);
                 }
             }
         } catch (InterruptedException e) {

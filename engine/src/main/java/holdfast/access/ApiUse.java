@@ -5,6 +5,7 @@ import holdfast.memory.Memory.Days;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,12 +16,16 @@ import java.util.TreeMap;
 /**
  * Who used a cluster's API, as one scan saw it.
  *
- * @param log the members' logs as one
+ * @param used who was let in from where, by the members' logs
+ * @param since when these begin
  * @param complete whether that is every member's, and all of it was counted
  * @param accounts the users and tokens that the cluster has
  * @param day of the scan
  */
-public record ApiUse(AccessLog log, boolean complete, Set<String> accounts, LocalDate day) {
+public record ApiUse(Map<Caller, Days> used, LocalDate since, boolean complete, Set<String> accounts, LocalDate day) {
+
+    /** A user or token at one address. */
+    public record Caller(String who, String address) {}
 
     /** An account that nobody found for so many days is forgotten. */
     private static final int KEPT = 400;
@@ -30,6 +35,23 @@ public record ApiUse(AccessLog log, boolean complete, Set<String> accounts, Loca
 
     public ApiUse {
         accounts = Set.copyOf(accounts);
+        used = Map.copyOf(used);
+    }
+
+    /** @param log the members' logs as one; it is not kept, since a scan holds this of each cluster until its end */
+    public ApiUse(AccessLog log, boolean complete, Set<String> accounts, LocalDate day) {
+        this(used(log, day), log.since().orElse(day), complete, accounts, day);
+    }
+
+    private static Map<Caller, Days> used(AccessLog log, LocalDate day) {
+        Map<Caller, Days> used = new HashMap<>();
+        for (AccessLog.Use use : log.uses()) {
+            // A node whose clock was wrong once must not make an account used for ever.
+            if (use.letIn() && !use.day().isAfter(day.plusDays(1))) {
+                used.merge(new Caller(use.who(), use.address()), new Days(use.day(), use.day()), Days::and);
+            }
+        }
+        return used;
     }
 
     /** What is known now, with what was known before. */
@@ -45,13 +67,8 @@ public record ApiUse(AccessLog log, boolean complete, Set<String> accounts, Loca
         found.values().removeIf(this::isOver);
         SortedMap<String, SortedMap<String, Days>> used = new TreeMap<>();
         before.used().forEach((name, addresses) -> used.put(name, new TreeMap<>(addresses)));
-        for (AccessLog.Use use : log.uses()) {
-            // A node whose clock was wrong once must not make an account used for ever.
-            if (use.letIn() && !use.day().isAfter(day.plusDays(1))) {
-                used.computeIfAbsent(use.who(), name -> new TreeMap<>())
-                        .merge(use.address(), new Days(use.day(), use.day()), Days::and);
-            }
-        }
+        this.used.forEach((caller, days) ->
+                used.computeIfAbsent(caller.who(), name -> new TreeMap<>()).merge(caller.address(), days, Days::and));
         used.entrySet()
                 .removeIf(one -> !found.containsKey(one.getKey())
                         && one.getValue().values().stream().allMatch(this::isOver));
@@ -64,7 +81,7 @@ public record ApiUse(AccessLog log, boolean complete, Set<String> accounts, Loca
     }
 
     private Days told(Memory before) {
-        Days now = new Days(log.since().orElse(day), day);
+        Days now = new Days(since, day);
         return before.told()
                 .filter(former -> !now.first().isAfter(former.last()))
                 .map(now::and)

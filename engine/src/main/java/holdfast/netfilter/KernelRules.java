@@ -5,10 +5,10 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** The kernel's rules for incoming packets, as its own tools list them. */
 public final class KernelRules {
@@ -21,8 +21,8 @@ public final class KernelRules {
 
     private final Sections sections;
 
-    /** Several checks ask for it, and others do not. */
-    private volatile @Nullable Reading<PacketFilter> filter;
+    /** Several checks ask for it, one right after the other; it may be too large to be kept for longer. */
+    private volatile WeakReference<Reading<PacketFilter>> filter = new WeakReference<>(null);
 
     private KernelRules(Sections sections) {
         this.sections = sections;
@@ -68,10 +68,10 @@ public final class KernelRules {
 
     /** All of it as one answer to who can open which connection. */
     public Reading<PacketFilter> understood() {
-        Reading<PacketFilter> made = filter;
+        Reading<PacketFilter> made = filter.get();
         if (made == null) {
             made = PacketFilter.of(sections);
-            filter = made;
+            filter = new WeakReference<>(made);
         }
         return made.then(known -> Reading.known(known.unasked()));
     }

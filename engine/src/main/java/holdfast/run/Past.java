@@ -32,6 +32,6 @@ public interface Past {
     /** What was kept of a machine. */
     LastVisit ofMachine(String machine);
 
-    /** Keeps what a machine has just answered. */
+    /** Keeps what a machine has answered. */
     void keep(String machine, LastVisit visit);
 }

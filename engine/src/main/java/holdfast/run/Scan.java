@@ -3,7 +3,6 @@ package holdfast.run;
 import holdfast.access.ApiUse;
 import holdfast.check.Check;
 import holdfast.inventory.Assignment;
-import holdfast.memory.LastVisit;
 import holdfast.memory.Memory;
 import holdfast.policy.Policy;
 import holdfast.probe.Reading;
@@ -12,8 +11,8 @@ import holdfast.proxmox.Membership;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
-import holdfast.session.EarlierAnswers;
 import holdfast.session.Sessions;
+import holdfast.session.SideBySide;
 import holdfast.template.Templates;
 import holdfast.text.Clean;
 import java.time.Clock;
@@ -24,6 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /** Checks every selected node at once, changes nothing, and judges each cluster as one thing. */
 public final class Scan {
@@ -113,8 +115,13 @@ public final class Scan {
      * @throws InterruptedException when the thread is interrupted; the visits under way are given up
      */
     public Result run(List<Assignment> assignments) throws InterruptedException {
+        // One at a time: a large cluster takes much memory, and long enough for logins to run out that wait for a core.
+        ExecutorService judging = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().daemon().name("clusters").factory());
         try (Spool spool = new Spool()) {
-            return new Sweep(assignments, spool).result();
+            return new Sweep(assignments, spool, judging).result();
+        } finally {
+            judging.shutdownNow();
         }
     }
 
@@ -125,6 +132,7 @@ public final class Scan {
     private final class Sweep {
         private final List<Assignment> assignments;
         private final Spool spool;
+        private final ExecutorService judging;
         private final Arrivals arrivals;
         private final Interner interner = new Interner();
         private final Assessor assessor = new Assessor(checks, new Findings(templates, time, isForFix, interner));
@@ -133,14 +141,12 @@ public final class Scan {
         private final IdentityHashMap<Policy, Questions> questions = new IdentityHashMap<>();
 
         /** One that was judged early counts only where it is the very same when all nodes are there. */
-        private final Map<Datacenter, Assessor.Together> assessed = new ConcurrentHashMap<>();
+        private final Map<Datacenter, Future<Assessor.Together>> assessed = new ConcurrentHashMap<>();
 
-        /** One at a time: a large cluster takes much memory, and long enough for logins to run out that wait for a core. */
-        private final Object judging = new Object();
-
-        Sweep(List<Assignment> assignments, Spool spool) {
+        Sweep(List<Assignment> assignments, Spool spool, ExecutorService judging) {
             this.assignments = assignments;
             this.spool = spool;
+            this.judging = judging;
             this.arrivals = new Arrivals(assignments);
             Map<Policy, Questions> distinct = new HashMap<>();
             for (Assignment assignment : assignments) {
@@ -155,32 +161,19 @@ public final class Scan {
         }
 
         private Judged judged(NodeReader.NodeReading reading) {
-            Assignment assignment = reading.assignment();
-            Visited node =
-                    new Visited(reading, questions(assignment), answers -> putAway(assignment, answers), interner);
-            List<Finding> findings = assessor.alone(node, reading.source());
-            for (Datacenter whole : Datacenter.among(arrivals.completedBy(node))) {
-                synchronized (judging) {
-                    assessed.put(whole, together(whole));
-                }
-            }
-            return new Judged(node, findings);
+            Visited node = new Visited(reading, questions(reading.assignment()), spool, interner);
+            Datacenter.among(arrivals.completedBy(node)).forEach(this::assess);
+            return new Judged(node, assessor.alone(node, reading.source()));
         }
 
-        private Spool.Entry putAway(Assignment assignment, NodeAnswers answers) {
-            byte[] packed = answers.earlier().updatedBy(answers.readings());
-            // What a fix reads is about to change.
-            if (!isForFix && answers.hostKey().isPresent()) {
-                past.keep(
-                        NodeAnswers.machine(
-                                assignment.target(), answers.hostKey().get()),
-                        new LastVisit(answers.kept(), EarlierAnswers.fit(packed) ? packed : new byte[0]));
+        private void assess(Datacenter datacenter) {
+            if (!assessed.containsKey(datacenter)) {
+                assessed.put(datacenter, judging.submit(() -> assessor.together(datacenter, memory(datacenter))));
             }
-            return spool.put(packed);
         }
 
-        private Assessor.Together together(Datacenter datacenter) {
-            return assessor.together(datacenter, memory(datacenter));
+        private Assessor.Together together(Datacenter datacenter) throws InterruptedException {
+            return SideBySide.outcome(Objects.requireNonNull(assessed.get(datacenter)));
         }
 
         private Memory memory(Datacenter datacenter) {
@@ -191,11 +184,17 @@ public final class Scan {
             List<Judged> all = reader.readAll(
                     assignments, assignment -> questions(assignment).commands(), this::judged);
             List<Visited> visited = all.stream().map(Judged::node).toList();
+            List<Datacenter> datacenters = Datacenter.among(visited);
+            datacenters.forEach(this::assess);
+            // Not before: no login waits for another one's lock on the history. What a fix reads is about to change.
+            if (!isForFix) {
+                visited.forEach(node -> node.leave(past));
+            }
             Map<Visited, Datacenter> homes = new HashMap<>();
             List<ClusterResult> clusters = new ArrayList<>();
             Map<String, ApiUse> uses = new HashMap<>();
-            for (Datacenter datacenter : Datacenter.among(visited)) {
-                Assessor.Together together = assessed.computeIfAbsent(datacenter, this::together);
+            for (Datacenter datacenter : datacenters) {
+                Assessor.Together together = together(datacenter);
                 datacenter.nodes().forEach(node -> homes.put(node, datacenter));
                 datacenter.key().ifPresent(key -> together.use().ifPresent(use -> uses.put(key, use)));
                 datacenter
@@ -216,9 +215,7 @@ public final class Scan {
                 // Where there is a cluster, the findings of its checks are the cluster's.
                 nodes.add(node.result(
                         home.cluster().map(Scan::name),
-                        home.cluster().isPresent()
-                                ? one.findings()
-                                : assessor.merged(one.findings(), Objects.requireNonNull(assessed.get(home)))));
+                        home.cluster().isPresent() ? one.findings() : assessor.merged(one.findings(), together(home))));
                 seen.add(new Seen(node.assignment, isForFix ? node.source(memory(home)) : NOT_KEPT, node.membership));
             }
             return new Result(nodes, clusters, seen, Visited.aliases(visited), uses);

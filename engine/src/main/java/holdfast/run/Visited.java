@@ -2,8 +2,6 @@ package holdfast.run;
 
 import holdfast.inventory.Assignment;
 import holdfast.memory.Memory;
-import holdfast.probe.ClockOffset;
-import holdfast.probe.LoginUsed;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.Certificates;
@@ -11,15 +9,12 @@ import holdfast.proxmox.Membership;
 import holdfast.proxmox.NodeFacts;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
-import holdfast.session.PackedAnswers;
-import holdfast.session.Readings;
-import java.io.IOException;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** One node of a scan after its visit, as small as it can be; identity matters, two of them may look alike. */
@@ -41,23 +36,16 @@ final class Visited {
     private final NodeResult.State state;
     private final Optional<NodeResult.Trouble> trouble;
     private final long millis;
-    private final Reading<Spooled> answers;
+    private final Reading<SpooledAnswers> answers;
 
-    private record Spooled(Spool.Entry packed, Reading<ClockOffset> clock, Instant now, LoginUsed login) {}
-
-    /** @param away puts its answers, packed, where they can be had again */
-    Visited(
-            NodeReader.NodeReading reading,
-            Questions questions,
-            Function<NodeAnswers, Spool.Entry> away,
-            Interner interner) {
+    Visited(NodeReader.NodeReading reading, Questions questions, Spool spool, Interner interner) {
         this.assignment = reading.assignment();
         this.questions = questions;
         this.state = reading.state();
         this.trouble = reading.trouble();
         this.millis = reading.millis();
         Reading<Source> source = reading.source();
-        this.facts = source.then(NodeFacts.PROBE::read);
+        this.facts = source.then(NodeFacts.PROBE::read).then(known -> Reading.known(shared(known, interner)));
         this.membership = source.then(Membership.PROBE::read).then(known -> Reading.known(shared(known, interner)));
         this.machine = Machine.of(assignment.target(), reading.answers());
         this.authority = source.then(Certificates.PROBE::read).then(Certificates::authority)
@@ -71,18 +59,30 @@ final class Visited {
         this.asOf = said.map(NodeAnswers::asOf).orElse(Map.of());
         this.asBefore =
                 interner.intern(said.map(all -> all.readings().asBefore()).orElse(Set.of()));
-        this.answers = reading.answers()
-                .then(all -> Reading.known(new Spooled(
-                        away.apply(all),
-                        all.readings().clock(),
-                        all.readings().now(),
-                        interner.intern(all.readings().login()))));
+        this.answers = reading.answers().then(all -> Reading.known(new SpooledAnswers(all, spool, interner)));
+    }
+
+    private static NodeFacts shared(NodeFacts own, Interner interner) {
+        return new NodeFacts(
+                own.hostname(),
+                interner.intern(own.os()),
+                interner.intern(own.kernel()),
+                interner.intern(own.packages()));
     }
 
     /** Each member has the whole cluster's list. */
     private static Membership shared(Membership own, Interner interner) {
         return new Membership(
-                own.nodeName(), interner.intern(own.corosyncText()), interner.intern(own.corosync()), own.members());
+                own.nodeName(),
+                interner.intern(own.corosyncText()),
+                interner.intern(own.corosync()),
+                own.members().then(seen -> Reading.known(shared(seen, interner))));
+    }
+
+    private static Membership.Members shared(Membership.Members own, Interner interner) {
+        Map<String, Membership.MemberNode> nodes = new LinkedHashMap<>();
+        own.nodes().forEach((name, node) -> nodes.put(interner.intern(name), interner.intern(node)));
+        return new Membership.Members(own.nodeName(), own.clusterName(), own.quorate(), nodes);
     }
 
     String name() {
@@ -91,19 +91,15 @@ final class Visited {
 
     /** Its answers, unpacked anew, with what is remembered of its cluster. */
     Reading<Source> source(Memory memory) {
-        return answers.then(spooled -> {
-            try {
-                Readings readings = new Readings(
-                        PackedAnswers.unpack(spooled.packed().read(), questions::asks),
-                        spooled.clock(),
-                        spooled.now(),
-                        spooled.login());
-                return Reading.known(new RememberingSource(readings, memory));
-            } catch (IOException e) {
-                return Reading.unknown(
-                        "its answers could not be read back from a temporary file of this machine: %s", e);
-            }
-        });
+        return answers.then(spooled -> spooled.readings(questions))
+                .then(readings -> Reading.known(new RememberingSource(readings, memory)));
+    }
+
+    /** Leaves its answers for the next visit. */
+    void leave(Past past) {
+        if (answers instanceof Reading.Known<SpooledAnswers>(var spooled)) {
+            spooled.leave(assignment.target(), past);
+        }
     }
 
     /** Its membership, where it is known to be in a cluster. */

@@ -5,7 +5,11 @@ import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.text.Digests;
 import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -25,6 +29,9 @@ public final class EarlierAnswers {
 
     private static final int LONGEST_PACKED = 256 * 1024;
 
+    /** What no scan asks for any more is gone after so many days. */
+    private static final int KEPT = 30;
+
     /** They stay packed while the node is waited for. */
     private final byte[] packed;
 
@@ -33,8 +40,28 @@ public final class EarlierAnswers {
         this.packed = fit(packed) ? packed : new byte[0];
     }
 
-    /** Whether these are short enough to be kept for the next visit. */
-    public static boolean fit(byte[] packed) {
+    /** Packed answers as they can be kept for the next visit: where they are too long, without the longest. */
+    public static byte[] fitting(byte[] packed) {
+        if (fit(packed)) {
+            return packed;
+        }
+        Map<String, Reading<Output>> all = new HashMap<>(PackedAnswers.unpack(packed, name -> true));
+        byte[] fewer = packed;
+        while (!fit(fewer) && !all.isEmpty()) {
+            all.remove(Collections.max(all.entrySet(), Comparator.comparingInt(answer -> length(answer.getValue())))
+                    .getKey());
+            fewer = PackedAnswers.pack(all, PackedAnswers.since(packed));
+        }
+        return fewer;
+    }
+
+    private static int length(Reading<Output> answer) {
+        return answer instanceof Reading.Known<Output>(var output)
+                ? output.stdout().length() + output.stderr().length()
+                : 0;
+    }
+
+    private static boolean fit(byte[] packed) {
         return packed.length <= LONGEST_PACKED && PackedAnswers.length(packed) <= LONGEST;
     }
 
@@ -62,7 +89,11 @@ public final class EarlierAnswers {
     /** The answers of a later visit, packed with those of these that it has not asked for. */
     public byte[] updatedBy(Readings later) {
         Map<String, Reading<Output>> all = new HashMap<>(later.answers());
-        all.putAll(PackedAnswers.unpack(packed, name -> !all.containsKey(name)));
-        return PackedAnswers.pack(all);
+        LocalDate today = LocalDate.ofInstant(later.now(), ZoneOffset.UTC);
+        LocalDate since = PackedAnswers.since(packed);
+        if (since.isAfter(today.minusDays(KEPT))) {
+            all.putAll(PackedAnswers.unpack(packed, name -> !all.containsKey(name)));
+        }
+        return PackedAnswers.pack(all, all.size() > later.answers().size() ? since : today);
     }
 }

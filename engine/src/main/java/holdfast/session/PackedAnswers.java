@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,13 +21,13 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * The answers of one visit as a few kilobytes. The form is a byte for its version, the length of the rest when it is inflated, and
- * then, in zlib's format, for each answer its name and kind, followed by why it is unknown, or by its status and both outputs.
+ * The answers of one visit as a few kilobytes. The form is a byte for its version, the length of the rest when it is inflated, the day
+ * of the oldest answer, and then, in zlib's format, for each answer its name and kind, followed by why it is unknown, or by its status and both outputs.
  */
 public final class PackedAnswers {
 
     private static final byte VERSION = 1;
-    private static final int HEAD = 1 + Integer.BYTES;
+    private static final int HEAD = 1 + 2 * Integer.BYTES;
 
     private static final byte UNKNOWN = 0;
     private static final byte WHOLE = 1;
@@ -34,10 +35,13 @@ public final class PackedAnswers {
 
     private PackedAnswers() {}
 
-    public static byte[] pack(Map<String, Reading<Output>> answers) {
+    /** @param since no answer is older */
+    static byte[] pack(Map<String, Reading<Output>> answers, LocalDate since) {
         byte[] plain = plain(answers);
-        ByteBuffer packed =
-                ByteBuffer.allocate(HEAD + plain.length / 2).put(VERSION).putInt(plain.length);
+        ByteBuffer packed = ByteBuffer.allocate(HEAD + plain.length / 2)
+                .put(VERSION)
+                .putInt(plain.length)
+                .putInt(Math.toIntExact(since.toEpochDay()));
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         try {
             deflater.setInput(plain);
@@ -88,6 +92,12 @@ public final class PackedAnswers {
         return packed.length > HEAD && packed[0] == VERSION
                 ? Math.max(0, ByteBuffer.wrap(packed).getInt(1))
                 : 0;
+    }
+
+    /** No answer is older. */
+    static LocalDate since(byte[] packed) {
+        return LocalDate.ofEpochDay(
+                length(packed) == 0 ? 0 : ByteBuffer.wrap(packed).getInt(1 + Integer.BYTES));
     }
 
     /**

@@ -116,14 +116,23 @@ public final class SideBySide {
             List<Future<R>> futures = start.all();
             List<R> results = new ArrayList<>();
             for (Future<R> future : futures) {
-                results.add(future.get());
+                results.add(outcome(future));
             }
             return results;
-        } catch (ExecutionException e) {
-            // Only what the work does not take for a result: the user's mistake, or a bug of ours.
-            throw e.getCause() instanceof RuntimeException problem ? problem : new IllegalStateException(e.getCause());
         } finally {
             threads.shutdownNow();
+        }
+    }
+
+    /** Waits for work of another thread; what it has thrown is thrown here: the user's mistake, a bug of ours, the end of memory. */
+    public static <R> R outcome(Future<R> work) throws InterruptedException {
+        try {
+            return work.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof OutOfMemoryError full) {
+                throw full;
+            }
+            throw e.getCause() instanceof RuntimeException problem ? problem : new IllegalStateException(e.getCause());
         }
     }
 }

@@ -47,7 +47,7 @@ record SqliteDatabase(Path file) implements Database {
         config.setJournalMode(SQLiteConfig.JournalMode.DELETE);
         config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
         config.setTempStore(SQLiteConfig.TempStore.MEMORY);
-        config.setPragma(SQLiteConfig.Pragma.CACHE_SIZE, "-16000");
+        config.setPragma(SQLiteConfig.Pragma.CACHE_SIZE, "-6000");
         try {
             Connection connection = config.createConnection("jdbc:sqlite:" + file);
             try {

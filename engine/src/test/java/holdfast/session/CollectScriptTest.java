@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -273,7 +274,8 @@ final class CollectScriptTest {
                 command("e", ":", 5));
         Reading<Output> then = Reading.known(new Output(0, same, ""));
         EarlierAnswers earlier = new EarlierAnswers(PackedAnswers.pack(
-                Map.of("a", then, "b", Reading.known(new Output(0, former, "")), "c", then, "d", then, "e", then)));
+                Map.of("a", then, "b", Reading.known(new Output(0, former, "")), "c", then, "d", then, "e", then),
+                LocalDate.EPOCH));
         CollectScript again = CollectScript.of(commands, earlier.digests(commands));
 
         byte[] said = run(again, input(again)).out();

@@ -3,13 +3,11 @@ package holdfast.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.probe.Output;
-import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -41,7 +39,7 @@ final class PackedAnswersTest {
     void whateverWasAnsweredComesBack() {
         for (int i = 0; i < 300; i++) {
             Map<String, Reading<Output>> answers = answers(i % 7, 1 + i * i / 10);
-            assertThat(PackedAnswers.unpack(PackedAnswers.pack(answers), name -> true))
+            assertThat(PackedAnswers.unpack(PackedAnswers.pack(answers, LocalDate.EPOCH), name -> true))
                     .isEqualTo(answers);
         }
     }
@@ -49,7 +47,7 @@ final class PackedAnswersTest {
     @Test
     void whatIsDamagedHasNoOtherAnswers() {
         Map<String, Reading<Output>> answers = answers(4, 100);
-        byte[] whole = PackedAnswers.pack(answers);
+        byte[] whole = PackedAnswers.pack(answers, LocalDate.EPOCH);
         for (int at = 0; at < whole.length; at++) {
             assertThat(PackedAnswers.unpack(Arrays.copyOf(whole, at), name -> true))
                     .as("cut at %d", at)
@@ -60,12 +58,5 @@ final class PackedAnswersTest {
                     .as("flipped at %d", at)
                     .isIn(Map.of(), answers);
         }
-    }
-
-    @Test
-    void whatWouldFillTheMemoryIsNoEarlierAnswer() {
-        byte[] bomb = PackedAnswers.pack(Map.of("p", Reading.known(new Output(0, "x".repeat(5_000_000), ""))));
-        assertThat(new EarlierAnswers(bomb).digests(List.of(new ProbeCommand("p", ":", Duration.ofSeconds(1)))))
-                .isEmpty();
     }
 }

@@ -11,11 +11,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What scans leave for each other in the history. It is for one thread at a time; what goes wrong is told, and stops no scan. */
+/** What scans leave for each other in the history. A store is for one thread at a time; what goes wrong is told, and stops no scan. */
 public final class StoredPast implements Past {
 
-    /** About so many bytes of answers are written at once, while other nodes are still waited for. */
-    private static final int BATCH = 512 * 1024;
+    /** About so many bytes of answers are written at once: a fleet's are not in memory whole. */
+    private static final int BATCH = 2 * 1024 * 1024;
 
     private final Optional<Store> store;
     private final Notices notices;
@@ -67,7 +67,7 @@ public final class StoredPast implements Past {
         }
     }
 
-    /** Writes what is still waiting, when all nodes were visited. */
+    /** Writes what is still waiting. */
     public synchronized void finish() {
         if (hasKept) {
             write(/* isLast= */ true);

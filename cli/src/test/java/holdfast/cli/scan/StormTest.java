@@ -188,7 +188,10 @@ final class StormTest extends OwnState {
     /** Threads that a visit needs, here or on a node. */
     private static List<String> visits() throws IOException {
         return Leftovers.now().threads().stream()
-                .filter(name -> name.startsWith("node-") || name.startsWith("ssh-") || name.startsWith("practice-"))
+                .filter(name -> name.startsWith("node-")
+                        || name.equals("clusters")
+                        || name.startsWith("ssh-")
+                        || name.startsWith("practice-"))
                 .toList();
     }
 

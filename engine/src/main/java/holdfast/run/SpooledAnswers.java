@@ -1,0 +1,72 @@
+package holdfast.run;
+
+import holdfast.memory.KeptAnswer;
+import holdfast.memory.LastVisit;
+import holdfast.node.HostKey;
+import holdfast.node.Target;
+import holdfast.probe.ClockOffset;
+import holdfast.probe.LoginUsed;
+import holdfast.probe.Output;
+import holdfast.probe.Reading;
+import holdfast.session.EarlierAnswers;
+import holdfast.session.PackedAnswers;
+import holdfast.session.Readings;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** What a node answered, put away until its cluster is judged, and until the history takes it. */
+final class SpooledAnswers {
+
+    private final Spool.Entry packed;
+    private final Reading<ClockOffset> clock;
+    private final Instant now;
+    private final LoginUsed login;
+    private final Optional<HostKey> hostKey;
+
+    /** Of the answers that need not be asked for again, the digest of the question, by the probe's name. */
+    private final Map<String, String> kept;
+
+    SpooledAnswers(NodeAnswers answers, Spool spool, Interner interner) {
+        Readings readings = answers.readings();
+        this.packed = spool.put(answers.earlier().updatedBy(readings));
+        this.clock = readings.clock();
+        this.now = readings.now();
+        this.login = interner.intern(readings.login());
+        this.hostKey = answers.hostKey();
+        Map<String, String> questions = new HashMap<>();
+        answers.kept().forEach((name, answer) -> questions.put(name, answer.question()));
+        this.kept = interner.intern(Map.copyOf(questions));
+    }
+
+    /** @param asked at this visit: answers of earlier ones are packed with them, and say nothing of now */
+    Reading<Readings> readings(Questions asked) {
+        try {
+            return Reading.known(new Readings(PackedAnswers.unpack(packed.read(), asked::asks), clock, now, login));
+        } catch (IOException e) {
+            return Reading.unknown("its answers could not be read back from a temporary file of this machine: %s", e);
+        }
+    }
+
+    /** Leaves them for the next visit, where the machine can be known again. */
+    void leave(Target target, Past past) {
+        if (hostKey.isEmpty()) {
+            return;
+        }
+        try {
+            byte[] all = packed.read();
+            Map<String, KeptAnswer> answers = new HashMap<>();
+            PackedAnswers.unpack(all, kept::containsKey).forEach((name, answer) -> {
+                if (answer instanceof Reading.Known<Output>(var output)) {
+                    answers.put(name, new KeptAnswer(Objects.requireNonNull(kept.get(name)), now, output.stdout()));
+                }
+            });
+            past.keep(NodeAnswers.machine(target, hostKey.get()), new LastVisit(answers, EarlierAnswers.fitting(all)));
+        } catch (IOException e) {
+            // The next visit goes on from the one before.
+        }
+    }
+}
