@@ -70,15 +70,12 @@ spec:
               value: /tmp
             - name: HOLDFAST_CACHE
               value: none
-            # More than a thousand nodes in a pod need more than holdfast takes by itself.
-            - name: _JAVA_OPTIONS
-              value: -Xmx1g
           resources:
             requests:
               cpu: 500m
-              memory: 1536Mi
+              memory: 640Mi
             limits:
-              memory: 1536Mi
+              memory: 640Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
