@@ -119,7 +119,7 @@ set_nodes() {
         }' "$work/command" "$work/input" "$work/names"
     # As holdfast sends it.
     while read -r name; do
-        { read -r own && say "$own" && gzip; } <"$work/inputs/$name" >"$work/inputs/$name.sent"
+        { head -n 1 "$work/inputs/$name" && tail -n +2 "$work/inputs/$name" | gzip; } >"$work/inputs/$name.sent"
     done <"$work/names"
 }
 cat >"$work/visit" <<END
