@@ -1,6 +1,7 @@
 package holdfast.probe;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -70,6 +71,16 @@ public record Sections(Map<String, Section> all) {
             }
         }
         return new Sections(found);
+    }
+
+    /** Those of a script that ends with {@code clocks} of {@code sections.pl}, which come on its standard error. */
+    public static Sections withClocks(Output output) {
+        Map<String, Section> all = new LinkedHashMap<>(parse(output.stdout()).all());
+        Sections aside = parse(output.stderr());
+        for (String name : List.of("uptime", "now")) {
+            aside.section(name).ifPresent(clock -> all.put(name, clock));
+        }
+        return new Sections(all);
     }
 
     /** Whether a line is the mark and a status of one to three digits. */

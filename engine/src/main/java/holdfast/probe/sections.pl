@@ -1,6 +1,9 @@
 # What scripts of ours in Perl have in common: sections as the shell's function prints them, files, and other programs.
 # Modules are left out: to load one costs a node more than most of what is asked there.
 sub section { my ($name, $text, $status) = @_; print "#: $name\n", $text // "", "\n#= ", $status // 0, "\n" }
+# The node's clocks as sections on standard error, which is always sent: with them the output would never be as before. Last of all,
+# since what stands there first is taken for a script's complaint.
+sub clocks { my $out = select STDERR; print "\n"; contents("uptime", "/proc/uptime"); section("now", time); select $out }
 sub absent { print "#: $_[0]\n#= 44\n" }
 sub give_up { my ($why, $status) = @_; print STDERR "$why\n"; exit($status // 1) }
 # A file as it stands there, a character for each byte; nothing where it cannot be read.

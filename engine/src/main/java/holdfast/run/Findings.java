@@ -17,9 +17,11 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -145,10 +147,14 @@ final class Findings {
     /** The line of evidence that tells which of its answers were confirmed and not sent; none where all were sent. */
     private List<String> asBefore(Check<?> check, List<Visited> judged) {
         Map<String, Integer> confirmed = new LinkedHashMap<>();
+        Set<String> sent = new LinkedHashSet<>();
+        Set<String> standing = new LinkedHashSet<>();
         for (Visited node : judged) {
             for (String name : node.questions.names(check)) {
                 if (node.asBefore.contains(name)) {
                     confirmed.merge(name, 1, Integer::sum);
+                } else {
+                    (node.asOf.containsKey(name) ? standing : sent).add(name);
                 }
             }
         }
@@ -158,7 +164,12 @@ final class Findings {
         StringJoiner line = new StringJoiner(", ", "read anew, and as before by digest: ", "");
         confirmed.forEach((name, members) -> line.add(
                 members == judged.size() ? name : "%s (%d of %d members)".formatted(name, members, judged.size())));
-        return interner.intern(List.of(line.toString()));
+        sent.removeAll(confirmed.keySet());
+        return interner.intern(List.of(line + listed("fresh", sent) + listed("from earlier today", standing)));
+    }
+
+    private static String listed(String kind, Set<String> names) {
+        return names.isEmpty() ? "" : "; " + kind + ": " + String.join(", ", names);
     }
 
     /** The one that holds today, UTC; else the one that expired last. */

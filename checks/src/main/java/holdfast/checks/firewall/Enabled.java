@@ -130,7 +130,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                             Perl.command(ClusterFiles.COMMON + ScriptFile.beside(Enabled.class, "state.pl")),
                             Duration.ofSeconds(10),
                             output -> output.ok()
-                                    ? Reading.known(Sections.parse(output.stdout()))
+                                    ? Reading.known(Sections.withClocks(output))
                                     : Reading.unknown("%s", output.complaint())),
                     ServiceState.PROBE,
                     Read::new),

@@ -3,7 +3,6 @@
 mounted();
 contents("cluster.fw", "/etc/pve/firewall/cluster.fw");
 contents("host.fw", "/etc/pve/local/host.fw");
-section("now", time);
 # Asked for only where it is in charge: a table that is not there would have its module loaded.
 if (needed("/etc/pve/local/host.fw") =~ /^[ \t]*nftables:[ \t]*1/mi && installed("nft")) { told("nft", "nft", "-t", "list", "table", "inet", "proxmox-firewall") }
 section("back-end", "", -x "/usr/libexec/proxmox/proxmox-firewall" ? 0 : 1);
@@ -19,4 +18,5 @@ for (needed("/etc/corosync/corosync.conf") =~ /^[ \t]*(?:ring|link)[0-7]_addr:[ 
     $names .= "$_ $1\n" if (output("getent", "ahosts", $_))[0] =~ /^([0-9a-fA-F.:]+)/;
 }
 section("names", $names);
+clocks();
 section("finished");

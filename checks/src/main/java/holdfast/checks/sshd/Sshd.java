@@ -178,7 +178,7 @@ record Sshd(
                         String.join("|", KEYWORDS).toLowerCase(Locale.ROOT)),
                 Duration.ofSeconds(25),
                 output -> output.ok()
-                        ? parse(Sections.parse(output.stdout()))
+                        ? parse(Sections.withClocks(output))
                         : Reading.unknown("sshd could not be asked: %s", output.complaint()));
     }
 

@@ -109,8 +109,6 @@ my $changed = join "", map { my @at = stat; @at ? "$at[9] $_\n$at[10] $_\n" : ()
 section("changed", $changed);
 section("loaded", $unit, $unanswered);
 section("read", (stat "/run/sshd.pid")[9]) if $pid && $pid eq ($listener // "");
-contents("uptime", "/proc/uptime");
-section("now", time);
 
 # Who may knock: peers, ourselves, admin networks, whoever a Match block names, and anybody.
 my $me = slurp("/proc/sys/kernel/hostname") // "";

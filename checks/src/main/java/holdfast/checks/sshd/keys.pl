@@ -76,6 +76,7 @@ for my $user (sort keys %told) {
     section("keys $user", $said);
 }
 section("elsewhere", join "\n", sort keys %commands);
+clocks();
 section("finished");
 
 # The keys of a file, and what keeps sshd from taking them.

@@ -19,8 +19,9 @@ import java.util.regex.Pattern;
 record Onward(Typed typed, boolean verbose, boolean all) {
 
     /** What a scan is asked besides, as this program quotes it: a fix compares with nothing, and tells nobody. */
-    private static final Pattern SCAN_ONLY = Pattern.compile(" (--discover|--fail-on-drift(=\\S+| (worse|any)(?= |$))?"
-            + "|--(since|shard|round|report|notify|notify-[a-z]+)[= ]('([^']|'\\\\'')*'|\\S)+)(?= |$)");
+    private static final Pattern SCAN_ONLY =
+            Pattern.compile(" (--discover|--deep|--fail-on-drift(=\\S+| (worse|any)(?= |$))?"
+                    + "|--(since|shard|round|report|notify|notify-[a-z]+)[= ]('([^']|'\\\\'')*'|\\S)+)(?= |$)");
 
     private static final Pattern TELLING =
             Pattern.compile(" --(report|notify|notify-[a-z]+)[= ]('([^']|'\\\\'')*'|\\S)+(?= |$)");

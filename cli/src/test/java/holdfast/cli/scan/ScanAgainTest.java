@@ -58,8 +58,9 @@ final class ScanAgainTest extends OwnState {
             assertThat(last(node).line()).contains("gzip");
             assertThat(last(node).printed()).contains(SAID);
 
-            // A scan of other checks in between forgets nothing.
+            // A scan of other checks in between forgets nothing, and time that passes changes nothing.
             scan(cluster, "time.synchronized");
+            node.file("/proc/uptime", "100000.50 190001.00\n");
             JsonNode second = finding(cluster);
             assertThat(last(node).printed()).doesNotContain(SAID);
             assertThat(second.get("evidence")).extracting(JsonNode::asString).containsExactly(AS_BEFORE);
@@ -88,6 +89,42 @@ final class ScanAgainTest extends OwnState {
             assertThat(finding(cluster)).isEqualTo(first);
             assertThat(last(node).line()).doesNotContain("gzip");
             assertThat(last(node).printed()).contains(SAID);
+        }
+    }
+
+    @Test
+    void theEvidenceNamesWhatIsFreshAndWhatWasNotAskedAgain() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            scan(cluster, "firewall.enabled,storage.redundancy");
+            cluster.node(1).file("/state/pve-firewall", "inactive");
+            JsonNode findings = scan(cluster, "firewall.enabled,storage.redundancy")
+                    .get("nodes")
+                    .get(0)
+                    .get("findings");
+            assertThat(findings.get(0).toString())
+                    .containsPattern("by digest: [^;]*firewall.state; fresh: [^;]*proxmox.services");
+            assertThat(findings.get(1).toString()).contains("; from earlier today: storage.disks");
+        }
+    }
+
+    @Test
+    void theFixThatADeepScanSuggestsIsOneThatRuns() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            cluster.node(1).file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPasswordAuthentication yes\n");
+            Invocation run = Invocation.of(
+                    "scan",
+                    "--deep",
+                    "--checks",
+                    CHECK,
+                    "-i",
+                    cluster.inventory().toString(),
+                    "-F",
+                    cluster.sshConfig().toString());
+            assertThat(run.out().lines().filter(line -> line.contains("next: ")))
+                    .singleElement()
+                    .asString()
+                    .contains(" fix ")
+                    .doesNotContain("--deep");
         }
     }
 
