@@ -341,8 +341,12 @@ final class ScanTest {
     @Test
     void twoReportsOfTheSameStateAreTheSame() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2).withDemoFaults()) {
-            assertThat(withoutTimes(report(cluster).out()))
-                    .isEqualTo(withoutTimes(report(cluster).out()));
+            String first = withoutTimes(report(cluster).out());
+            String second = withoutTimes(report(cluster).out());
+            assertThat(second).contains("as before by digest");
+            assertThat(second.replaceAll(",? \"read anew, and as before by digest: [^\"]*\"", ""))
+                    .isEqualTo(first);
+            assertThat(withoutTimes(report(cluster, "--deep").out())).isEqualTo(first);
         }
     }
 
