@@ -1,5 +1,6 @@
 package holdfast.proxmox;
 
+import holdfast.probe.Memo;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -35,6 +36,9 @@ public record CorosyncConf(
 
     /** corosync takes no more members (PROCESSOR_COUNT_MAX in its totem.h). */
     public static final int MEMBER_LIMIT = 384;
+
+    /** Each member has two copies of one file, within answers that differ. */
+    private static final Memo<String, CorosyncConf> PARSED = new Memo<>();
 
     public CorosyncConf {
         nodes = List.copyOf(nodes);
@@ -120,6 +124,10 @@ public record CorosyncConf(
      * @throws IllegalArgumentException when braces do not match or a number is none
      */
     public static CorosyncConf parse(String text) {
+        return PARSED.get(text, () -> parseAnew(text));
+    }
+
+    private static CorosyncConf parseAnew(String text) {
         Deque<String> path = new ArrayDeque<>();
         Map<String, String> flat = new HashMap<>();
         List<Map<String, String>> nodes = new ArrayList<>();

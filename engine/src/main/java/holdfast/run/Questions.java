@@ -25,9 +25,11 @@ final class Questions {
     private final Map<Check<?>, List<String>> names = new HashMap<>();
     private final Map<String, ProbeCommand> commands = new LinkedHashMap<>();
     private final List<ProbeCommand> all;
+    private final Policy policy;
 
     /** @param interner of the whole scan */
     Questions(List<Check<?>> checks, Policy policy, Interner interner) {
+        this.policy = policy;
         ALWAYS.forEach(probe -> add(shared(probe, interner)));
         for (Check<?> check : checks) {
             Probe<?> probe = shared(check.probe(policy), interner);
@@ -59,6 +61,10 @@ final class Questions {
             }
         }
         return own.stream().map(ProbeCommand::name).sorted().toList();
+    }
+
+    Policy policy() {
+        return policy;
     }
 
     /** All that has to run, without repeats. */
