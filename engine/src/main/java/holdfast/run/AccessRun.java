@@ -231,13 +231,11 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
                 .flatMap(pattern -> Stream.ofNullable(config.groups().get(pattern.substring(1))))
                 .flatMap(group -> group.members().stream())
                 .collect(Collectors.toSet());
-        List<Pattern> globs = patterns.stream()
-                .filter(pattern -> !pattern.startsWith("@"))
-                .map(Glob::pattern)
-                .toList();
+        List<String> globs =
+                patterns.stream().filter(pattern -> !pattern.startsWith("@")).toList();
         return subject -> patterns.isEmpty()
                 || members.contains(subject.owner())
-                || globs.stream().anyMatch(glob -> glob.matcher(subject.id()).matches());
+                || globs.stream().anyMatch(glob -> Glob.matches(glob, subject.id()));
     }
 
     /** Every cluster against the list that its policy has for it. */

@@ -1,23 +1,36 @@
 package holdfast.text;
 
-import java.util.regex.Pattern;
-
 /** Names with {@code *} and {@code ?} as in a shell; everything else means itself. */
 public final class Glob {
 
     private Glob() {}
 
-    /** Whether the glob means the whole name. */
+    /** Whether the glob means the whole name. No regular expression: a node chooses some globs, and could keep one busy for hours. */
     public static boolean matches(String glob, String name) {
-        return pattern(glob).matcher(name).matches();
-    }
-
-    /** The glob as a regular expression for a whole name. */
-    public static Pattern pattern(String glob) {
-        StringBuilder pattern = new StringBuilder();
-        glob.codePoints()
-                .forEach(point -> pattern.append(
-                        point == '*' ? ".*" : point == '?' ? "." : Pattern.quote(Character.toString(point))));
-        return Pattern.compile(pattern.toString(), Pattern.DOTALL);
+        int inName = 0;
+        int inGlob = 0;
+        int star = -1;
+        int retry = 0;
+        while (inName < name.length()) {
+            int wanted = inGlob < glob.length() ? glob.codePointAt(inGlob) : -1;
+            int found = name.codePointAt(inName);
+            if (wanted == '*') {
+                star = inGlob++;
+                retry = inName;
+            } else if (wanted == '?' || wanted == found) {
+                inGlob += Character.charCount(wanted);
+                inName += Character.charCount(found);
+            } else if (star >= 0) {
+                inGlob = star + 1;
+                retry += Character.charCount(name.codePointAt(retry));
+                inName = retry;
+            } else {
+                return false;
+            }
+        }
+        while (inGlob < glob.length() && glob.charAt(inGlob) == '*') {
+            inGlob++;
+        }
+        return inGlob == glob.length();
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import holdfast.text.Glob;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -28,8 +29,8 @@ final class Allowed {
         return words(patterns).anyMatch(pattern -> {
             int at = pattern.lastIndexOf('@');
             return at < 0
-                    ? Globs.matches(pattern, user)
-                    : Globs.matches(pattern.substring(0, at), user) && from(pattern.substring(at + 1), address, names);
+                    ? Glob.matches(pattern, user)
+                    : Glob.matches(pattern.substring(0, at), user) && from(pattern.substring(at + 1), address, names);
         });
     }
 
@@ -39,7 +40,7 @@ final class Allowed {
     }
 
     private static boolean group(@Nullable String patterns, List<String> groups) {
-        return words(patterns).anyMatch(pattern -> groups.stream().anyMatch(group -> Globs.matches(pattern, group)));
+        return words(patterns).anyMatch(pattern -> groups.stream().anyMatch(group -> Glob.matches(pattern, group)));
     }
 
     private static Stream<String> words(@Nullable String patterns) {

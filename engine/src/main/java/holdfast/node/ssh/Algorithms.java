@@ -2,6 +2,7 @@ package holdfast.node.ssh;
 
 import holdfast.node.ssh.curve25519.Curve25519;
 import holdfast.node.ssh.curve25519.X25519Exchange;
+import holdfast.text.Glob;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -165,13 +166,13 @@ final class Algorithms {
                 .toList();
         if (change == '-') {
             return usual.stream()
-                    .filter(item -> names.stream().noneMatch(pattern -> Patterns.matches(item.getName(), pattern)))
+                    .filter(item -> names.stream().noneMatch(pattern -> Glob.matches(pattern, item.getName())))
                     .toList();
         }
         Set<T> named = new LinkedHashSet<>();
         for (String name : names) {
             List<T> matching = usual.stream()
-                    .filter(item -> Patterns.isPattern(name) && Patterns.matches(item.getName(), name))
+                    .filter(item -> Patterns.isPattern(name) && Glob.matches(name, item.getName()))
                     .toList();
             named.addAll(matching);
             T found = byName.apply(name);

@@ -1,5 +1,6 @@
 package holdfast.node.ssh;
 
+import holdfast.text.Glob;
 import java.util.List;
 import java.util.Locale;
 
@@ -8,38 +9,12 @@ final class Patterns {
 
     private Patterns() {}
 
-    /** Whether a text matches one pattern, in linear space and without backtracking blow-up. */
-    static boolean matches(String text, String pattern) {
-        int at = 0;
-        int p = 0;
-        int star = -1;
-        int retry = 0;
-        while (at < text.length()) {
-            if (p < pattern.length() && pattern.charAt(p) == '*') {
-                star = p++;
-                retry = at;
-            } else if (p < pattern.length() && (pattern.charAt(p) == '?' || pattern.charAt(p) == text.charAt(at))) {
-                p++;
-                at++;
-            } else if (star >= 0) {
-                p = star + 1;
-                at = ++retry;
-            } else {
-                return false;
-            }
-        }
-        while (p < pattern.length() && pattern.charAt(p) == '*') {
-            p++;
-        }
-        return p == pattern.length();
-    }
-
     /** Whether some pattern of the list matches and no negated one does. */
     static boolean matchesList(String text, List<String> patterns) {
         boolean found = false;
         for (String pattern : patterns) {
             boolean negated = pattern.startsWith("!");
-            if (matches(text, negated ? pattern.substring(1) : pattern)) {
+            if (Glob.matches(negated ? pattern.substring(1) : pattern, text)) {
                 if (negated) {
                     return false;
                 }

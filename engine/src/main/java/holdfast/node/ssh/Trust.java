@@ -2,6 +2,7 @@ package holdfast.node.ssh;
 
 import holdfast.node.Presented;
 import holdfast.text.Clean;
+import holdfast.text.Glob;
 import holdfast.text.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -229,7 +230,7 @@ final class Trust {
         Collection<String> principals = certificate.getPrincipals();
         if (principals != null
                 && !principals.isEmpty()
-                && principals.stream().noneMatch(principal -> Patterns.matches(name, principal))) {
+                && principals.stream().noneMatch(principal -> Glob.matches(principal, name))) {
             throw new Distrust("the host certificate '%s' of %s is for %s, not for %s"
                     .formatted(id, host.alias(), Clean.line(String.join(", ", principals), 200), name));
         }

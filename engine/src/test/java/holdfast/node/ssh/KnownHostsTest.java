@@ -115,21 +115,6 @@ class KnownHostsTest {
         }
     }
 
-    @Property(tries = 500)
-    void patternsMatchAsARegularExpressionWould(@ForAll Random random) {
-        StringBuilder pattern = new StringBuilder();
-        StringBuilder text = new StringBuilder();
-        for (int i = random.nextInt(8); i > 0; i--) {
-            pattern.append("ab*?".charAt(random.nextInt(4)));
-        }
-        for (int i = random.nextInt(8); i > 0; i--) {
-            text.append("ab".charAt(random.nextInt(2)));
-        }
-        String regex = pattern.toString().replace("?", ".").replace("*", ".*");
-        assertThat(Patterns.matches(text.toString(), pattern.toString()))
-                .isEqualTo(text.toString().matches(regex));
-    }
-
     private KnownHosts read(String... lines) throws Exception {
         Path file = directory.resolve("known_hosts");
         Files.write(file, List.of(lines));
