@@ -26,9 +26,8 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
         }
     }
 
-    private static final Pattern LITERAL = Pattern.compile("[0-9a-fA-F:.]{2,45}");
-    /** Without numbers that are too large: Java would take 999.1.1.1 for a name, and ask a server for it. */
-    private static final Pattern IPV4 = Pattern.compile("((25[0-5]|2[0-4]\\d|[01]?\\d?\\d)(\\.(?!$)|$)){4}");
+    /** Java would take what begins with a dot for a name, and ask a server for it. */
+    private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F:][0-9a-fA-F:.]{1,44}");
 
     /** Empty when {@code text} is not an address or network, or has host bits set. Never resolves names. */
     public static Optional<Cidr> parse(String text) {
@@ -40,7 +39,7 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
     /** As {@link #parse}, but host bits are cleared instead of refused. */
     public static Optional<Cidr> enclosing(String text) {
         String[] parts = text.split("/", -1);
-        if (parts.length > 2 || (parts.length == 2 && !parts[1].matches("\\d{1,3}"))) {
+        if (parts.length > 2 || (parts.length == 2 && !isSmallNumber(parts[1]))) {
             return Optional.empty();
         }
         Optional<InetAddress> literal = address(parts[0]);
@@ -64,16 +63,41 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
 
     /** An IP address literal, without brackets and zone; never asks a name server. */
     public static Optional<InetAddress> address(String text) {
-        if (!LITERAL.matcher(text).matches()
-                || (text.indexOf(':') < 0 && !IPV4.matcher(text).matches())) {
-            return Optional.empty();
-        }
         try {
-            // A literal with a colon or four dotted numbers is parsed, never looked up.
-            return Optional.of(InetAddress.getByName(text));
+            if (text.indexOf(':') < 0) {
+                return ipv4(text);
+            }
+            // A literal with a colon is parsed, never looked up.
+            return IPV6.matcher(text).matches() ? Optional.of(InetAddress.getByName(text)) : Optional.empty();
         } catch (UnknownHostException e) {
             return Optional.empty();
         }
+    }
+
+    /** Not by Java, which would take 999.1.1.1 for a name, and ask a server for it. */
+    private static Optional<InetAddress> ipv4(String text) throws UnknownHostException {
+        String[] parts = text.split("\\.", 5);
+        if (parts.length != 4) {
+            return Optional.empty();
+        }
+        byte[] bytes = new byte[4];
+        for (int i = 0; i < 4; i++) {
+            int octet = isSmallNumber(parts[i]) ? Integer.parseInt(parts[i]) : Integer.MAX_VALUE;
+            if (octet > 255) {
+                return Optional.empty();
+            }
+            bytes[i] = (byte) octet;
+        }
+        return Optional.of(InetAddress.getByAddress(bytes));
+    }
+
+    /** One to three digits. */
+    private static boolean isSmallNumber(String text) {
+        boolean fits = !text.isEmpty() && text.length() <= 3;
+        for (int i = 0; fits && i < text.length(); i++) {
+            fits = text.charAt(i) >= '0' && text.charAt(i) <= '9';
+        }
+        return fits;
     }
 
     /** Whether {@code candidate} lies in this network; never across address families. */

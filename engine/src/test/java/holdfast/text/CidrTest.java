@@ -58,7 +58,7 @@ final class CidrTest {
     /** In a process of its own, whose name service knows what looks like an address and is none. */
     @Test
     void whatIsNoAddressIsNotLookedUpAsAName(@TempDir Path directory) throws IOException {
-        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 999.1.1.1 1.2.3.256\n");
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 999.1.1.1 1.2.3.256 .a:b\n");
         Process asking = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Djdk.net.hosts.file=" + hosts,
@@ -67,11 +67,32 @@ final class CidrTest {
                         Asking.class.getName(),
                         "999.1.1.1",
                         "1.2.3.256",
+                        ".a:b",
                         "192.0.2.1")
                 .redirectErrorStream(true)
                 .start();
         assertThat(new String(asking.getInputStream().readAllBytes(), UTF_8).lines())
-                .containsExactly("999.1.1.1: none", "1.2.3.256: none", "192.0.2.1: /192.0.2.1");
+                .containsExactly("999.1.1.1: none", "1.2.3.256: none", ".a:b: none", "192.0.2.1: /192.0.2.1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0.0.0.0, 0.0.0.0",
+        "255.255.255.255, 255.255.255.255",
+        "010.001.02.3, 10.1.2.3",
+        "1.2.3, none",
+        "1.2.3.4.5, none",
+        "1.2.3.4., none",
+        "1..3.4, none",
+        "1.2.3.0004, none",
+        "1.2.3.+4, none",
+        "1.2.3.-0, none",
+        "1.2.3.a, none",
+        "'', none",
+    })
+    void anIpv4AddressIsFourDecimalOctets(String text, String meant) {
+        assertThat(Cidr.address(text).map(InetAddress::getHostAddress).orElse("none"))
+                .isEqualTo(meant);
     }
 
     /** Prints what it takes its arguments for. */
