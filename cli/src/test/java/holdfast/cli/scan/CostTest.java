@@ -30,14 +30,21 @@ final class CostTest {
     @Test
     void aScanTakesNoMoreThanItDid(@TempDir Path directory) throws Exception {
         Map<String, Long> counted = new TreeMap<>();
+        Allocations perNode;
         try (PracticeCluster cluster = PracticeCluster.start(NODES)) {
             overTheWire(cluster, directory, counted);
-            inMemory(cluster, counted);
+            // In a run without JFR, which has classes of its own.
+            counted.put("classes", scanAlone(cluster, List.of()));
+            perNode = allocated(cluster, directory.resolve("all.jfr"))
+                    .perNode(allocated(cluster, directory.resolve("one.jfr"), "-l", "pve1"), NODES - 1);
+            counted.put("allocated-bytes-per-node", perNode.total());
         }
         Map<String, Long> over = new TreeMap<>(counted);
         over.entrySet().removeIf(entry -> entry.getValue() <= limits().getOrDefault(entry.getKey(), 0L));
         assertThat(over)
-                .as("more than cost.properties allows; counted: %s", counted)
+                .as(
+                        "more than cost.properties allows; counted: %s; most memory for a node: %s",
+                        counted, perNode.largest())
                 .isEmpty();
         assertThat(counted)
                 .as("a limit that is far away holds nothing, and a scan that failed takes little")
@@ -83,31 +90,23 @@ final class CostTest {
         }
     }
 
-    private static void inMemory(PracticeCluster cluster, Map<String, Long> counted) throws Exception {
-        long[] one = counted(cluster, "-l", cluster.node(1).name());
-        long[] all = counted(cluster);
-        counted.put("classes", all[1]);
-        counted.put("allocated-bytes-per-node", (all[2] - one[2]) / (NODES - 1));
+    private static Allocations allocated(PracticeCluster cluster, Path recording, String... more) throws Exception {
+        scanAlone(cluster, Allocations.recordedTo(recording), more);
+        return Allocations.read(recording);
     }
 
-    private static long[] counted(PracticeCluster cluster, String... more) throws Exception {
+    /** Scans in a JVM of its own with these options, and tells how many classes that loaded. */
+    private static long scanAlone(PracticeCluster cluster, List<String> options, String... more) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-cp",
-                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                Counted.class.getName(),
-                "scan",
-                "-i",
-                cluster.inventory().toString(),
-                "-F",
-                cluster.sshConfig().toString(),
-                "--store",
-                "none",
-                // One after the other: what one node has taught is there for the next, each time.
-                "-f",
-                "1"));
+                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))));
+        command.addAll(options);
+        command.add(Counted.class.getName());
+        // One after the other: what one node has taught is there for the next, each time.
+        command.addAll(PracticeScan.words(cluster, "--store", "none", "-f", "1"));
         command.addAll(List.of(more));
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -115,9 +114,10 @@ final class CostTest {
         String[] words = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
                 .strip()
                 .split(" ");
-        assertThat(words).as("exit code, classes, bytes").hasSize(3);
+        assertThat(process.waitFor()).isZero();
+        assertThat(words).as("exit code, classes").hasSize(2);
         assertThat(words[0]).as("a busy machine may leave a question open").isIn("0", "3");
-        return List.of(words).stream().mapToLong(Long::parseLong).toArray();
+        return Long.parseLong(words[1]);
     }
 
     private static Map<String, Long> limits() {

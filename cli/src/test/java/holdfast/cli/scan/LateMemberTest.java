@@ -2,7 +2,6 @@ package holdfast.cli.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
 import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.PracticeCluster;
@@ -31,21 +30,7 @@ final class LateMemberTest extends OwnState {
     }
 
     private static JsonNode clusters(PracticeCluster cluster, String option, String value) {
-        return Invocation.of(
-                        "scan",
-                        "-i",
-                        cluster.inventory().toString(),
-                        "-F",
-                        cluster.sshConfig().toString(),
-                        "--format",
-                        "json",
-                        "--store",
-                        "none",
-                        "--checks",
-                        "cluster.config,cluster.partition",
-                        option,
-                        value)
-                .json()
+        return PracticeScan.report(cluster, "cluster.config,cluster.partition", "--store", "none", option, value)
                 .get("clusters");
     }
 }

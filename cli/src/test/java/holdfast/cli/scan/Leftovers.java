@@ -1,16 +1,20 @@
 package holdfast.cli.scan;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * What this process holds at a moment.
  *
- * @param threads by their names
+ * @param threads by their names, virtual ones among them
  * @param sockets open ones, those that listen among them
  * @param files all open files
  * @param processes that it has started, and these have
@@ -25,13 +29,28 @@ record Leftovers(List<String> threads, long sockets, long files, long processes)
             open = all.map(Leftovers::target).toList();
         }
         return new Leftovers(
-                Thread.getAllStackTraces().keySet().stream()
-                        .map(Thread::getName)
-                        .sorted()
-                        .toList(),
+                threadNames(),
                 open.stream().filter(target -> target.startsWith("socket:")).count(),
                 open.size(),
                 ProcessHandle.current().descendants().count());
+    }
+
+    /** Nothing but a dump lists virtual threads. */
+    private static List<String> threadNames() throws IOException {
+        Path directory = Files.createTempDirectory("holdfast-threads").toAbsolutePath();
+        Path dump = directory.resolve("dump.json");
+        try {
+            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                    .dumpThreads(dump.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.JSON);
+            return JsonMapper.shared().readTree(dump).findValues("threads").stream()
+                    .flatMap(JsonNode::valueStream)
+                    .map(thread -> thread.path("name").asString())
+                    .sorted()
+                    .toList();
+        } finally {
+            Files.deleteIfExists(dump);
+            Files.delete(directory);
+        }
     }
 
     /** How many connections to these ports of this machine somebody still holds. */

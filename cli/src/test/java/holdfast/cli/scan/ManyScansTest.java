@@ -2,7 +2,6 @@ package holdfast.cli.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
 import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.PracticeCluster;
@@ -29,8 +28,8 @@ final class ManyScansTest extends OwnState {
             for (int i = 0; i < WARM_UP; i++) {
                 scan(cluster);
             }
-            long heap = heap();
             Leftovers before = Leftovers.now();
+            long heap = heap();
 
             for (int i = WARM_UP; i < SCANS; i++) {
                 scan(cluster);
@@ -46,17 +45,8 @@ final class ManyScansTest extends OwnState {
     }
 
     private static void scan(PracticeCluster cluster) {
-        Invocation run = Invocation.of(
-                "scan",
-                "-i",
-                cluster.inventory().toString(),
-                "-F",
-                cluster.sshConfig().toString(),
-                "--checks",
-                "certificate.expiry",
-                "--format",
-                "json");
-        assertThat(run.json().get("nodes")).hasSize(3);
+        assertThat(PracticeScan.report(cluster, "certificate.expiry").get("nodes"))
+                .hasSize(3);
     }
 
     /** What is in use once all that nobody needs is gone. */

@@ -7,7 +7,6 @@ import holdfast.cli.OwnState;
 import holdfast.lab.embedded.PracticeCluster;
 import holdfast.lab.embedded.PracticeNode;
 import java.io.IOException;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -20,25 +19,12 @@ final class ScanAgainTest extends OwnState {
     /** A line of sshd's answer. */
     private static final String SAID = "passwordauthentication no";
 
-    private static JsonNode scan(PracticeCluster cluster, String checks, String... more) {
-        return Invocation.of(Stream.concat(
-                                Stream.of(
-                                        "scan",
-                                        "-i",
-                                        cluster.inventory().toString(),
-                                        "-F",
-                                        cluster.sshConfig().toString(),
-                                        "--format",
-                                        "json",
-                                        "--checks",
-                                        checks),
-                                Stream.of(more))
-                        .toArray(String[]::new))
-                .json();
-    }
-
     private static JsonNode finding(PracticeCluster cluster, String... more) {
-        return scan(cluster, CHECK, more).get("nodes").get(0).get("findings").get(0);
+        return PracticeScan.report(cluster, CHECK, more)
+                .get("nodes")
+                .get(0)
+                .get("findings")
+                .get(0);
     }
 
     private static PracticeNode.Exchange last(PracticeNode node) {
@@ -59,7 +45,7 @@ final class ScanAgainTest extends OwnState {
             assertThat(last(node).printed()).contains(SAID);
 
             // A scan of other checks in between forgets nothing, and time that passes changes nothing.
-            scan(cluster, "time.synchronized");
+            PracticeScan.report(cluster, "time.synchronized");
             node.file("/proc/uptime", "100000.50 190001.00\n");
             JsonNode second = finding(cluster);
             assertThat(last(node).printed()).doesNotContain(SAID);
@@ -95,9 +81,9 @@ final class ScanAgainTest extends OwnState {
     @Test
     void theEvidenceNamesWhatIsFreshAndWhatWasNotAskedAgain() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
-            scan(cluster, "firewall.enabled,storage.redundancy");
+            PracticeScan.report(cluster, "firewall.enabled,storage.redundancy");
             cluster.node(1).file("/state/pve-firewall", "inactive");
-            JsonNode findings = scan(cluster, "firewall.enabled,storage.redundancy")
+            JsonNode findings = PracticeScan.report(cluster, "firewall.enabled,storage.redundancy")
                     .get("nodes")
                     .get(0)
                     .get("findings");
@@ -111,15 +97,7 @@ final class ScanAgainTest extends OwnState {
     void theFixThatADeepScanSuggestsIsOneThatRuns() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1).file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPasswordAuthentication yes\n");
-            Invocation run = Invocation.of(
-                    "scan",
-                    "--deep",
-                    "--checks",
-                    CHECK,
-                    "-i",
-                    cluster.inventory().toString(),
-                    "-F",
-                    cluster.sshConfig().toString());
+            Invocation run = PracticeScan.run(cluster, "--deep", "--checks", CHECK);
             assertThat(run.out().lines().filter(line -> line.contains("next: ")))
                     .singleElement()
                     .asString()
@@ -131,8 +109,10 @@ final class ScanAgainTest extends OwnState {
     @Test
     void aClusterSaysOfHowManyMembersAnAnswerIsAsBefore() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
-            scan(cluster, "access.consistency", "-l", "pve2");
-            assertThat(scan(cluster, "access.consistency").get("clusters").toString())
+            PracticeScan.report(cluster, "access.consistency", "-l", "pve2");
+            assertThat(PracticeScan.report(cluster, "access.consistency")
+                            .get("clusters")
+                            .toString())
                     .contains("access.files (1 of 2 members)");
         }
     }

@@ -8,7 +8,9 @@ import holdfast.cli.OwnState;
 import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.PracticeCluster;
 import holdfast.lab.embedded.PracticeNode;
+import holdfast.session.SideBySide;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -158,6 +160,18 @@ final class StormTest extends OwnState {
         eventually(() -> assertThat(Leftovers.now().sockets()).as("sockets").isLessThanOrEqualTo(sockets + 1));
     }
 
+    @Test
+    void aVisitThatGoesOnWouldBeSeen() throws InterruptedException {
+        List<List<String>> seen = SideBySide.visit(1, List.of("pve1"), (node, progress) -> {
+            try {
+                return visits();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        assertThat(seen.getFirst()).contains("node-0");
+    }
+
     /** Something that may fail. */
     private interface Look {
         void take() throws IOException;
@@ -192,6 +206,8 @@ final class StormTest extends OwnState {
                         || name.equals("clusters")
                         || name.startsWith("ssh-")
                         || name.startsWith("practice-"))
+                // It listens as long as its node is there.
+                .filter(name -> !name.equals("practice-api"))
                 .toList();
     }
 

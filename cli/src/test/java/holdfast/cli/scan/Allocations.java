@@ -1,0 +1,72 @@
+package holdfast.cli.scan;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
+
+/**
+ * The memory that a process has asked for, by JFR.
+ *
+ * @param bytes by the package of holdfast that asked, itself or through a library
+ */
+record Allocations(Map<String, Long> bytes) {
+
+    /** The JVM's options for a recording. JFR tells each buffer that a thread takes: small ones make that nearly each byte. */
+    static List<String> recordedTo(Path file) {
+        return List.of(
+                "-XX:TLABSize=8k",
+                "-XX:-ResizeTLAB",
+                "-Xlog:jfr+startup=off",
+                "-XX:StartFlightRecording:settings=none,filename=" + file
+                        + ",+jdk.ObjectAllocationInNewTLAB#enabled=true,+jdk.ObjectAllocationInNewTLAB#stackTrace=true"
+                        + ",+jdk.ObjectAllocationOutsideTLAB#enabled=true,+jdk.ObjectAllocationOutsideTLAB#stackTrace=true");
+    }
+
+    static Allocations read(Path file) throws IOException {
+        Map<String, Long> bytes = new HashMap<>();
+        for (RecordedEvent event : RecordingFile.readAllEvents(file)) {
+            if (event.hasField("allocationSize")) {
+                bytes.merge(
+                        asker(event),
+                        event.getLong(event.hasField("tlabSize") ? "tlabSize" : "allocationSize"),
+                        Long::sum);
+            }
+        }
+        return new Allocations(bytes);
+    }
+
+    private static String asker(RecordedEvent event) {
+        return Stream.ofNullable(event.getStackTrace())
+                .flatMap(stack -> stack.getFrames().stream())
+                .map(frame -> frame.getMethod().getType().getName())
+                .filter(type -> type.startsWith("holdfast."))
+                .findFirst()
+                .map(type -> type.replaceFirst("\\.[A-Z].*", ""))
+                .orElse("libraries by themselves");
+    }
+
+    /** What each further node took, against a scan that had so many fewer. */
+    Allocations perNode(Allocations smaller, int fewer) {
+        Map<String, Long> more = new HashMap<>(bytes);
+        smaller.bytes.forEach((asker, size) -> more.merge(asker, -size, Long::sum));
+        more.replaceAll((asker, size) -> size / fewer);
+        return new Allocations(more);
+    }
+
+    long total() {
+        return bytes.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Where to look when it has become too much. */
+    List<Map.Entry<String, Long>> largest() {
+        return bytes.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(10)
+                .toList();
+    }
+}

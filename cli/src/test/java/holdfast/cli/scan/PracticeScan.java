@@ -1,0 +1,35 @@
+package holdfast.cli.scan;
+
+import holdfast.cli.Invocation;
+import holdfast.lab.embedded.PracticeCluster;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+
+/** A scan of practice nodes. */
+final class PracticeScan {
+
+    private PracticeScan() {}
+
+    /** Its command line. */
+    static List<String> words(PracticeCluster cluster, String... more) {
+        List<String> words = new ArrayList<>(List.of(
+                "scan",
+                "-i",
+                cluster.inventory().toString(),
+                "-F",
+                cluster.sshConfig().toString()));
+        words.addAll(List.of(more));
+        return words;
+    }
+
+    static Invocation run(PracticeCluster cluster, String... more) {
+        return Invocation.of(words(cluster, more).toArray(String[]::new));
+    }
+
+    static JsonNode report(PracticeCluster cluster, String checks, String... more) {
+        List<String> words = words(cluster, "--format", "json", "--checks", checks);
+        words.addAll(List.of(more));
+        return Invocation.of(words.toArray(String[]::new)).json();
+    }
+}
