@@ -32,9 +32,11 @@ record Onward(Typed typed, boolean verbose, boolean all) {
             return List.of();
         }
         List<String> lines = new ArrayList<>();
+        // A shard that runs again would begin the next run, which waits for all the others.
+        boolean hasMore = !verbose && run.context().shard().isEmpty();
         if (mendable && run.findings().anyMatch(Finding::fixable) && fix().isPresent()) {
             lines.add("next: " + fix().get());
-            if (!verbose) {
+            if (hasMore) {
                 lines.add("or, for the evidence: " + quietly() + " -v");
             }
             return lines;
@@ -46,12 +48,12 @@ record Onward(Typed typed, boolean verbose, boolean all) {
                 .max(Comparator.comparing(Finding::severity))
                 .ifPresent(worst -> {
                     String explained = "%s checks %s".formatted(typed.program(), worst.check());
-                    if (all && !verbose && !fixed) {
+                    if (all && hasMore && !fixed) {
                         lines.add("next: %s -v   or   %s".formatted(quietly(), explained));
                         return;
                     }
                     lines.add("next: " + explained);
-                    if (!verbose && !fixed) {
+                    if (hasMore && !fixed) {
                         lines.add("or, for the evidence: " + quietly() + " -v");
                     }
                 });

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.checks.Catalogue;
 import holdfast.cli.Invocation;
+import holdfast.lab.embedded.PracticeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,6 +104,18 @@ final class ShardsTest {
         assertThat(run.path("clusters").size()).isEqualTo(40);
         assertThat(run.path("summary").path("unknown").asInt()).isZero();
         assertThat(Invocation.of("history", "verify").code()).isZero();
+    }
+
+    @Test
+    void nobodyIsAdvisedToRunAShardAgainForItsEvidence() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            cluster.node(1).file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPermitRootLogin yes\n");
+            assertThat(PracticeScan.run(cluster, "--checks", CHECKS).out()).contains("for the evidence");
+            assertThat(PracticeScan.run(cluster, "--checks", CHECKS, "--shard", "1/1")
+                            .out())
+                    .contains("next: ")
+                    .doesNotContain("--shard");
+        }
     }
 
     @Test
