@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -131,6 +132,28 @@ final class SecretsStayTest {
 
     private String file(String name) {
         return directory.resolve(name).toString();
+    }
+
+    @Test
+    void whatSshdAndOpensslTellOfThemselvesComesWithoutItsSecrets() {
+        PracticeNode node = cluster.node(1)
+                .file(
+                        "/etc/ssh/sshd_config",
+                        "AuthorizedKeysCommand /usr/bin/ask-ldap -w %s\n".formatted(LargeAccess.SECRET))
+                .file("/state/tls-session", """
+                        SSL-Session:
+                            Session-ID: %1$s
+                            Master-Key: %1$s
+                            Resumption PSK: %1$s
+                            TLS session ticket:
+                            0000 - 5c 1e   %1$s
+                        """.formatted(LargeAccess.SECRET));
+
+        run("scan", "-l", node.name(), "--checks", "sshd.*,pveproxy.*");
+
+        assertThat(node.exchanges().stream().map(PracticeNode.Exchange::printed).collect(Collectors.joining()))
+                .contains("/usr/bin/ask-ldap", "TLS session ticket:")
+                .doesNotContain(LargeAccess.SECRET);
     }
 
     private void everythingThatReads() throws IOException {
