@@ -22,20 +22,25 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.kex.BuiltinDHFactories;
@@ -71,6 +76,10 @@ public final class FarNodes {
 
     private static final Pattern STARTED = Pattern.compile("(Monotonic=|MainPID=|pid=)[1-9]\\d*");
     private static final Pattern MEMBER = Pattern.compile("\\bpve([123])\\b");
+    private static final Pattern PROBE = Pattern.compile("(?m)^(?:run )?([a-z][a-z.-]+) ");
+
+    /** The names of the probes in each script that has come. */
+    private static final Map<String, Set<String>> ASKED = new ConcurrentHashMap<>();
 
     /** A node: its address, how long it thinks, and its answers by the probes' names. */
     private record Node(String address, String name, long millis, boolean dead, Map<String, byte[]> answers) {}
@@ -82,6 +91,7 @@ public final class FarNodes {
         int count = Integer.parseInt(args[1]);
         int other = Integer.parseInt(args[3]);
         Map<String, Node> nodes = nodes(directory, count, args[2]);
+        Files.write(directory.resolve("distinct"), distinct(nodes.values()));
         Map<Integer, Node> visited = new ConcurrentHashMap<>();
         int port = other;
         if (other == 0) {
@@ -198,6 +208,27 @@ public final class FarNodes {
         return answers;
     }
 
+    /** Those that a script asks for: a line of it begins with the probe's name, in the shell behind "run". */
+    private static Map<String, byte[]> asked(Map<String, byte[]> answers, String script) {
+        Set<String> names = ASKED.computeIfAbsent(
+                script.substring(script.indexOf("BLOCKS=")),
+                common -> PROBE.matcher(common).results().map(found -> found.group(1)).collect(Collectors.toSet()));
+        Map<String, byte[]> some = new LinkedHashMap<>(answers);
+        some.keySet().removeIf(file -> !file.startsWith("perl.") && !names.contains(file.substring(0, file.lastIndexOf('.'))));
+        return some;
+    }
+
+    /** For each probe, how many different things the nodes print. */
+    private static List<String> distinct(Collection<Node> nodes) {
+        Map<String, Set<ByteBuffer>> printed = new TreeMap<>();
+        nodes.forEach(node -> node.answers().forEach((file, bytes) -> {
+            if (file.endsWith(".o") && bytes.length > 0) {
+                printed.computeIfAbsent(file.substring(0, file.length() - 2), first -> new HashSet<>()).add(ByteBuffer.wrap(bytes));
+            }
+        }));
+        return printed.entrySet().stream().map(one -> "%8d  %s".formatted(one.getValue().size(), one.getKey())).toList();
+    }
+
     /** @param digests the beginning of a script, with what the client holds */
     private static byte[] text(String nonce, Map<String, byte[]> answers, String digests) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -289,7 +320,7 @@ public final class FarNodes {
                         return;
                     }
                     say("\n%s hello 0 %s\n".formatted(word, clock).getBytes(StandardCharsets.US_ASCII), false);
-                    byte[] text = text(word, node.answers(), input.substring(0, Math.max(0, input.indexOf("BLOCKS="))));
+                    byte[] text = text(word, asked(node.answers(), input), input.substring(0, Math.max(0, input.indexOf("BLOCKS="))));
                     later.schedule(() -> Thread.ofVirtual().start(() -> say(text, true)), node.millis(), TimeUnit.MILLISECONDS);
                 } catch (IOException e) {
                     exit.onExit(1);
