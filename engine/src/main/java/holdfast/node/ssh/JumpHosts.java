@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class JumpHosts {
 
-    static final int TUNNEL_LIMIT = 10;
-
     private final Opener opener;
 
     /** By the way to it: targets whose configurations get in differently, or trust other keys, share no connection. */
@@ -67,7 +65,7 @@ final class JumpHosts {
         if (first) {
             try {
                 Opened opened = opener.open(hop, via);
-                mine.complete(new Jump(hop, opened.session(), opened.context(), new Tunnels(TUNNEL_LIMIT)));
+                mine.complete(new Jump(hop, opened.session(), opened.context(), new Tunnels(System::nanoTime)));
             } catch (NodeException e) {
                 mine.completeExceptionally(e);
             } catch (RuntimeException | Error e) {

@@ -262,24 +262,28 @@ public final class SshConnector implements Connector, HostKeyScanner {
         }
         progress.accept(Phase.CONNECT);
         JumpHosts.Jump jump = jumps.through(chain);
-        if (!jump.tunnels().tryEnter()) {
-            progress.accept(Phase.WAIT);
-            jump.tunnels().enter(limit(host).multipliedBy(2));
-        }
-        AtomicBoolean left = new AtomicBoolean();
-        Runnable leave = () -> {
-            if (left.compareAndSet(false, true)) {
-                jump.tunnels().leave();
+        while (true) {
+            Optional<Tunnels.Turn> free = jump.tunnels().tryEnter();
+            if (free.isEmpty()) {
+                progress.accept(Phase.WAIT);
             }
-        };
-        boolean handedOver = false;
-        try {
-            T done = work.with(jump, leave);
-            handedOver = true;
-            return done;
-        } finally {
-            if (!handedOver) {
-                leave.run();
+            Tunnels.Turn turn = free.isPresent()
+                    ? free.get()
+                    : jump.tunnels().enter(limit(host).multipliedBy(2));
+            boolean handedOver = false;
+            try {
+                T done = work.with(jump, turn::leave);
+                turn.loggedIn();
+                handedOver = true;
+                return done;
+            } catch (NodeException e) {
+                if (!Tunnel.isRefusal(e) || !turn.backOff()) {
+                    throw e;
+                }
+            } finally {
+                if (!handedOver) {
+                    turn.leave();
+                }
             }
         }
     }

@@ -11,7 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.sshd.client.channel.ChannelDirectTcpip;
 import org.apache.sshd.client.channel.ClientChannel;
 import org.apache.sshd.client.session.ClientSession;
+import org.apache.sshd.common.SshConstants;
 import org.apache.sshd.common.channel.BufferedIoOutputStream;
+import org.apache.sshd.common.channel.exception.SshChannelOpenException;
 import org.apache.sshd.common.future.CloseFuture;
 import org.apache.sshd.common.io.IoHandler;
 import org.apache.sshd.common.io.IoService;
@@ -64,6 +66,16 @@ final class Tunnel extends ChannelDirectTcpip {
             }
         });
         return tunnel.ready;
+    }
+
+    /** Whether a failure was the jump host's own no, and not its word that the host behind cannot be reached. */
+    static boolean isRefusal(@Nullable Throwable failure) {
+        if (failure instanceof SshChannelOpenException refusal) {
+            // OpenSSH tells the end of its file descriptors as a connect that failed, without a reason.
+            return refusal.getReasonCode() != SshConstants.SSH_OPEN_CONNECT_FAILED
+                    || String.valueOf(refusal.getMessage()).equals("open failed");
+        }
+        return failure != null && isRefusal(failure.getCause());
     }
 
     @Override

@@ -177,8 +177,8 @@ class HostKeyScanTest {
                 """.formatted(ssh.port));
         ssh.write(".ssh/known_hosts", "gate " + ssh.key("host_ed25519"));
         try (SshConnector connector = SshConnector.of(ssh.options())) {
-            // More than the tunnels of one jump host: each is given back.
-            for (int i = 0; i < JumpHosts.TUNNEL_LIMIT + 3; i++) {
+            // More than log in through one jump host at a time.
+            for (int i = 0; i < Tunnels.FEW + 3; i++) {
                 Presented seen = connector.present(
                         OpenSsh.target("inner", 0), OptionalInt.empty(), List.of("ssh-rsa"), phase -> {});
                 assertThat(seen.keys()).containsEntry("ssh-rsa", new Shown(key("host_rsa"), new NotKnown()));

@@ -165,6 +165,15 @@ final class OpenSsh implements AutoCloseable {
         return process;
     }
 
+    /** Lets each connection that comes from now on have so many open files. */
+    void limitFiles(int most) throws Exception {
+        run(List.of(
+                "prlimit",
+                "--nofile=" + most,
+                "--pid",
+                Long.toString(processes.getFirst().pid())));
+    }
+
     /** Sends a signal to the processes that serve connections. */
     void signalChildren(String signal) {
         for (Process process : processes) {

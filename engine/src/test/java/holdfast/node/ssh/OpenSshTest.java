@@ -499,8 +499,8 @@ class OpenSshTest {
             ssh.write(
                     ".ssh/known_hosts",
                     "%s %4$s\nb %4$s\npve1 %4$s".formatted(ssh.name(), "", "", ssh.key("host_ed25519")));
-            // More than go through a jump host at a time.
-            int visitors = JumpHosts.TUNNEL_LIMIT + 2;
+            // More than log in through a jump host at a time.
+            int visitors = Tunnels.FEW + 2;
             try (SshConnector connector = SshConnector.of(ssh.options());
                     ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
                 List<Callable<Integer>> visits = new ArrayList<>();

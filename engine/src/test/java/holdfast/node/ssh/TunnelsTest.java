@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -13,44 +16,90 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 final class TunnelsTest {
 
+    private static final Duration STANDSTILL = Duration.ofSeconds(20);
+
+    private final AtomicLong now = new AtomicLong();
+    private final Tunnels tunnels = new Tunnels(now::get);
+
+    /** As many as may begin their login now. */
+    private List<Tunnels.Turn> begin() {
+        return Stream.generate(tunnels::tryEnter)
+                .takeWhile(Optional::isPresent)
+                .map(Optional::orElseThrow)
+                .toList();
+    }
+
+    /** As many as may be in. */
+    private List<Tunnels.Turn> fill() {
+        List<Tunnels.Turn> all = new ArrayList<>();
+        for (List<Tunnels.Turn> some = begin(); !some.isEmpty(); some = begin()) {
+            some.forEach(Tunnels.Turn::loggedIn);
+            all.addAll(some);
+        }
+        return all;
+    }
+
     @Test
-    void whoWaitsGetsOneHoweverLongItTakesAndNeverTooMany() throws InterruptedException {
-        Tunnels tunnels = new Tunnels(2);
-        AtomicInteger inside = new AtomicInteger();
-        AtomicInteger most = new AtomicInteger();
-        AtomicInteger served = new AtomicInteger();
-        List<Thread> all = new ArrayList<>();
-        for (int i = 0; i < 12; i++) {
-            all.add(Thread.ofPlatform().daemon().start(() -> {
-                try {
-                    tunnels.enter(Duration.ofSeconds(20));
-                    most.accumulateAndGet(inside.incrementAndGet(), Math::max);
-                    Thread.sleep(20);
-                    inside.decrementAndGet();
-                    tunnels.leave();
-                    served.incrementAndGet();
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                }
-            }));
+    void fewLogInAtATimeAndManyAreIn() {
+        List<Tunnels.Turn> first = begin();
+        assertThat(first).hasSize(Tunnels.FEW);
+        first.forEach(Tunnels.Turn::loggedIn);
+        assertThat(fill()).hasSize(Tunnels.MOST - Tunnels.FEW);
+        first.getFirst().leave();
+        first.getFirst().leave();
+        assertThat(begin()).hasSize(1);
+    }
+
+    @Test
+    void whoWaitsGetsOneWhenAnotherIsIn() throws Exception {
+        List<Tunnels.Turn> first = begin();
+        FutureTask<Tunnels.Turn> waiting = new FutureTask<>(() -> tunnels.enter(STANDSTILL));
+        Thread thread = Thread.ofPlatform().daemon().start(waiting);
+        assertThat(thread.join(Duration.ofMillis(250))).isFalse();
+        first.getFirst().loggedIn();
+        assertThat(waiting.get()).isNotIn(first);
+        assertThat(begin()).isEmpty();
+    }
+
+    @Test
+    void deadHostsKeepNobodyFromLoggingIn() {
+        begin();
+        now.addAndGet(Tunnels.SILENCE.toNanos());
+        List<Tunnels.Turn> living = begin();
+        assertThat(living).hasSize(Tunnels.FEW);
+        living.forEach(Tunnels.Turn::loggedIn);
+        assertThat(begin()).hasSize(Tunnels.FEW);
+    }
+
+    @Test
+    void loginsThatMayStandBehindOthersScriptsAreNotTakenForDead() {
+        begin().forEach(Tunnels.Turn::loggedIn);
+        begin();
+        now.addAndGet(Tunnels.SILENCE.toNanos());
+        assertThat(begin()).isEmpty();
+    }
+
+    @Test
+    void eachRefusalMakesThemFewerUntilItIsTheHostsOwn() {
+        List<Integer> tried = new ArrayList<>();
+        for (boolean again = true; again; ) {
+            List<Tunnels.Turn> all = fill();
+            tried.add(all.size());
+            again = all.getLast().backOff();
+            all.forEach(Tunnels.Turn::leave);
         }
-        for (Thread one : all) {
-            one.join();
-        }
-        assertThat(served).hasValue(12);
-        assertThat(most).hasValue(2);
+        assertThat(tried).startsWith(Tunnels.MOST).endsWith(Tunnels.FEW).doesNotHaveDuplicates();
+        assertThat(fill())
+                .as("one forbidden host slows no others down for good")
+                .hasSize(Tunnels.MOST);
     }
 
     /** A fix holds a node's session while it waits for the proof through a new one. */
     @Test
     void whereAllStandStillOneMoreGoesIn() throws InterruptedException {
-        Tunnels tunnels = new Tunnels(1);
-        assertThat(tunnels.tryEnter()).isTrue();
-        assertThat(tunnels.tryEnter()).isFalse();
-        tunnels.enter(Duration.ofMillis(50));
-        tunnels.leave();
-        assertThat(tunnels.tryEnter()).as("the one that began is still in").isFalse();
-        tunnels.leave();
-        assertThat(tunnels.tryEnter()).isTrue();
+        fill();
+        now.addAndGet(STANDSTILL.toNanos());
+        tunnels.enter(STANDSTILL).leave();
+        assertThat(begin()).as("those that began are still in").isEmpty();
     }
 }
