@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.check.Check;
 import holdfast.check.Judge;
 import holdfast.check.Verdict;
+import holdfast.memory.Memory;
 import holdfast.policy.Policies;
 import holdfast.policy.Policy;
 import holdfast.probe.Output;
@@ -12,7 +13,10 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.testkit.FakeSource;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 final class AlikeVerdictsTest {
@@ -67,7 +71,8 @@ final class AlikeVerdictsTest {
     void aNodeThatDiffersInAnythingThatTheCheckReadsGetsAVerdictOfItsOwn() {
         Echo<List<?>> check = new Echo<>(Probe.both(
                 Probe.both(Probe.attempt(SAID), new Probe.Now(), List::of),
-                Probe.both(new Probe.Login(), new Probe.Clock(), List::of),
+                Probe.both(
+                        new Probe.Login(), Probe.both(new Probe.Clock(), new Probe.Remembered(), List::of), List::of),
                 List::of));
         Questions questions = questions(check);
         for (FakeSource other : List.of(
@@ -78,6 +83,11 @@ final class AlikeVerdictsTest {
                 node("a").silent("said", "too late"),
                 node("a").now(FakeSource.NOW.plusSeconds(1)),
                 node("a").login("root", false),
+                node("a")
+                        .remembers(new Memory(
+                                Optional.of(new Memory.Days(LocalDate.EPOCH, LocalDate.EPOCH)),
+                                new TreeMap<>(),
+                                new TreeMap<>())),
                 node("a").clock(900, 1))) {
             Verdict usual = verdicts.judge(check, questions, node("a"));
             assertThat(verdicts.judge(check, questions, other))
@@ -93,7 +103,8 @@ final class AlikeVerdictsTest {
         Questions questions = questions(one, other);
         verdicts.judge(one, questions, node("a"));
         verdicts.judge(other, questions, node("a"));
-        verdicts.judge(one, questions(one), node("a"));
+        verdicts.judge(
+                one, new Questions(List.of(one), Policies.builtIn("enhanced").base(), new Interner()), node("a"));
         assertThat(List.of(one.judged, other.judged)).containsExactly(2, 1);
     }
 }

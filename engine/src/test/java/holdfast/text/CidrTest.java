@@ -1,8 +1,8 @@
 package holdfast.text;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.testkit.OwnJvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -59,19 +59,8 @@ final class CidrTest {
     @Test
     void whatIsNoAddressIsNotLookedUpAsAName(@TempDir Path directory) throws IOException {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 999.1.1.1 1.2.3.256 .a:b\n");
-        Process asking = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Djdk.net.hosts.file=" + hosts,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Asking.class.getName(),
-                        "999.1.1.1",
-                        "1.2.3.256",
-                        ".a:b",
-                        "192.0.2.1")
-                .redirectErrorStream(true)
-                .start();
-        assertThat(new String(asking.getInputStream().readAllBytes(), UTF_8).lines())
+        assertThat(OwnJvm.run(
+                        "-Djdk.net.hosts.file=" + hosts, Asking.class, "999.1.1.1", "1.2.3.256", ".a:b", "192.0.2.1"))
                 .containsExactly("999.1.1.1: none", "1.2.3.256: none", ".a:b: none", "192.0.2.1: /192.0.2.1");
     }
 
