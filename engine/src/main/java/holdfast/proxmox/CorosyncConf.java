@@ -37,6 +37,9 @@ public record CorosyncConf(
     /** corosync takes no more members (PROCESSOR_COUNT_MAX in its totem.h). */
     public static final int MEMBER_LIMIT = 384;
 
+    /** Of a section with those around it (ICMAP_KEYNAME_MAXLEN in its icmap.h); each key in it repeats that. */
+    private static final int PATH_LIMIT = 255;
+
     /** Each member has two copies of one file, within answers that differ. */
     private static final Memo<String, CorosyncConf> PARSED = new Memo<>();
 
@@ -121,7 +124,7 @@ public record CorosyncConf(
      * Reads a file, line by line as corosync does (exec/coroparse.c): only a whole line is a comment, a brace that opens
      * comes before a colon and that before a brace that closes, and of two equal keys the last one counts.
      *
-     * @throws IllegalArgumentException when braces do not match or a number is none
+     * @throws IllegalArgumentException when braces do not match, sections lie too deep, or a number is none
      */
     public static CorosyncConf parse(String text) {
         return PARSED.get(text, () -> parseAnew(text));
@@ -141,6 +144,10 @@ public record CorosyncConf(
             int colon = line.indexOf(':');
             if (brace >= 0) {
                 path.addLast(line.substring(0, brace).strip());
+                if (at(path).length() > PATH_LIMIT) {
+                    throw new IllegalArgumentException(
+                            "corosync.conf has sections whose names are longer than corosync takes");
+                }
                 if (at(path).equals("nodelist.node")) {
                     node = new HashMap<>();
                 }

@@ -187,4 +187,11 @@ final class CorosyncConfTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("two nodes of one id");
     }
+
+    @Test
+    void sectionsThatCorosyncWouldNotTakeAreRefusedBeforeTheyFillTheMemory() {
+        for (String text : List.of("a".repeat(300) + " {\nkey: 1\n}\n", "a {\n".repeat(200) + "}\n".repeat(200))) {
+            assertThatThrownBy(() -> CorosyncConf.parse(text)).hasMessageContaining("longer than corosync takes");
+        }
+    }
 }

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** AllowUsers, DenyUsers and their groups, as sshd_config(5) orders them. */
 final class Allowed {
 
+    /** The node tells both the patterns and the names, and each is tried against each. */
+    private static final long STEPS = 100_000_000;
+
     private Allowed() {}
 
     /**
@@ -26,7 +29,7 @@ final class Allowed {
     }
 
     private static boolean user(@Nullable String patterns, String user, String address, boolean names) {
-        return words(patterns).anyMatch(pattern -> {
+        return words(patterns, user + address).anyMatch(pattern -> {
             int at = pattern.lastIndexOf('@');
             return at < 0
                     ? Glob.matches(pattern, user)
@@ -40,10 +43,15 @@ final class Allowed {
     }
 
     private static boolean group(@Nullable String patterns, List<String> groups) {
-        return words(patterns).anyMatch(pattern -> groups.stream().anyMatch(group -> Glob.matches(pattern, group)));
+        return words(patterns, String.join(" ", groups))
+                .anyMatch(pattern -> groups.stream().anyMatch(group -> Glob.matches(pattern, group)));
     }
 
-    private static Stream<String> words(@Nullable String patterns) {
+    /** @param names all that they will be tried against */
+    private static Stream<String> words(@Nullable String patterns, String names) {
+        if (patterns != null && (long) patterns.length() * names.length() > STEPS) {
+            throw new IllegalArgumentException("sshd's lists of users and groups are longer than is looked through");
+        }
         return patterns == null
                 ? Stream.empty()
                 : Stream.of(patterns.strip().split("\\s+")).filter(pattern -> !pattern.isEmpty());
