@@ -272,7 +272,7 @@ public final class Archive implements AutoCloseable {
     }
 
     /** Whether somebody means a JSON report, and no stored run. */
-    static boolean isFile(String wanted) {
+    public static boolean isFile(String wanted) {
         return wanted.contains("/") || wanted.endsWith(".json");
     }
 
@@ -407,9 +407,11 @@ public final class Archive implements AutoCloseable {
             Store open = store.get();
             List<Integer> missing = open.addPart(round, shard.number(), part, Instant.now());
             if (!missing.isEmpty()) {
-                notices.accept("shard %s is stored; the run will be in the history when %s been there, too: %s"
+                notices.accept("shard %s is stored; for the whole run the history waits for %s: %s"
                         .formatted(
-                                shard.label(), missing.size() == 1 ? "this one has" : "these have", ranges(missing)));
+                                shard.label(),
+                                missing.size() == 1 ? "one more shard" : "more shards",
+                                ranges(missing)));
                 return Kept.NOTHING_YET;
             }
             List<String> split = new ArrayList<>();

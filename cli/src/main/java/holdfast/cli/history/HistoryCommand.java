@@ -169,7 +169,7 @@ public final class HistoryCommand implements Callable<Integer> {
                             + Clean.line(runs.directory().toString()));
             terminal.out().println("next: %s scan -i INVENTORY".formatted(RunOptions.program()));
         } else {
-            HistoryView view = new HistoryView(terminal);
+            HistoryView view = new HistoryView(terminal, store.typed());
             if (opened.isPresent()) {
                 view.trends(trends(opened.get(), shown));
             }
@@ -222,7 +222,7 @@ public final class HistoryCommand implements Callable<Integer> {
         if (format.json()) {
             terminal.out().print(HistoryJson.one(recorded, same));
         } else {
-            new HistoryView(terminal).one(recorded, runs.undone(recorded), same);
+            new HistoryView(terminal, store.typed()).one(recorded, runs.undone(recorded), same);
         }
     }
 
@@ -230,7 +230,7 @@ public final class HistoryCommand implements Callable<Integer> {
         if (format.json()) {
             terminal.out().print(HistoryJson.one(run));
         } else {
-            new HistoryView(terminal).one(run);
+            new HistoryView(terminal, store.typed()).one(run);
         }
     }
 }

@@ -140,7 +140,8 @@ final class HistoryVerifyCommand implements Callable<Integer> {
                     .ifPresent(
                             digest -> say("next: note the head down elsewhere, and later run %s history verify --head "
                                             .formatted(RunOptions.program())
-                                    + digest));
+                                    + digest
+                                    + options.typed()));
             return INTACT;
         }
         return faults(found.faults());

@@ -28,8 +28,11 @@ final class HistoryView {
     private static final int SHOWN = 3;
 
     private final Terminal terminal;
+    private final String store;
 
-    HistoryView(Terminal terminal) {
+    /** @param store the option that names it, where it was given */
+    HistoryView(Terminal terminal, String store) {
+        this.store = store;
         this.terminal = terminal;
     }
 
@@ -73,7 +76,8 @@ final class HistoryView {
             say(line.toString().stripTrailing());
         }
         say("next: %s history ".formatted(RunOptions.program())
-                + clean(runs.getLast().id()));
+                + clean(runs.getLast().id())
+                + store);
     }
 
     /** How each series went, for those with at least two runs, above the list. */
@@ -155,7 +159,7 @@ final class HistoryView {
                         "approved", "%s by %s: %s".formatted(time(approval.at()), approval.who(), approval.why())));
         field("digest", run.digest());
         if (run.counts().isPresent()) {
-            say("report: %s report show ".formatted(RunOptions.program()) + clean(run.id()));
+            say("report: %s report show ".formatted(RunOptions.program()) + clean(run.id()) + store);
         }
     }
 

@@ -8,6 +8,7 @@ import holdfast.cli.settings.Settings;
 import holdfast.store.Store;
 import holdfast.store.StoreAddress;
 import holdfast.store.StoreException;
+import holdfast.text.Shell;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +81,11 @@ public final class StoreOptions {
     /** The option as a command line has it; empty where it was not given. */
     public List<String> words() {
         return store == null ? List.of() : List.of("--store", store);
+    }
+
+    /** The same as a shell takes it, to be put behind a command that is advised. */
+    public String typed() {
+        return store == null ? "" : " --store " + Shell.word(store);
     }
 
     private String chosen() {

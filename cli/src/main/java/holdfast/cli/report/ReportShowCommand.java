@@ -18,6 +18,7 @@ import holdfast.cli.scan.ConsoleView;
 import holdfast.drift.Drift;
 import holdfast.report.ReportFormat;
 import holdfast.result.Run;
+import holdfast.text.Shell;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -112,7 +113,9 @@ final class ReportShowCommand implements Callable<Integer> {
             Optional<Archive.Former> former = former(archive, run, format);
             Optional<Drift> drift = former.map(found -> Drift.between(found.run(), run, found.what()));
             if (format.equals(CONSOLE)) {
-                new ConsoleView(screen, verbose, all, Typed.of(RunOptions.program(), "report show " + run.id()))
+                // A report in a file may be in no history.
+                String shown = Archive.isFile(wanted) ? Shell.word(wanted) : run.id() + options.typed();
+                new ConsoleView(screen, verbose, all, Typed.of(RunOptions.program(), "report show " + shown))
                         .show(run, drift);
                 return 0;
             }

@@ -32,10 +32,11 @@ record Onward(Typed typed, boolean verbose, boolean all) {
             return List.of();
         }
         List<String> lines = new ArrayList<>();
+        boolean isShard = run.context().shard().isPresent() && typed.line().matches("\\S+ scan\\b.*");
         // A shard that runs again would begin the next run, which waits for all the others.
-        boolean hasMore = !verbose && run.context().shard().isEmpty();
+        boolean hasMore = !verbose && !isShard;
         if (mendable && run.findings().anyMatch(Finding::fixable) && fix().isPresent()) {
-            lines.add("next: " + fix().get());
+            lines.add((isShard ? "next, for the hosts of all shards: " : "next: ") + fix().get());
             if (hasMore) {
                 lines.add("or, for the evidence: " + quietly() + " -v");
             }

@@ -177,6 +177,10 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
                             part -> archive.begin(shards.round(part, context.series()), part, selected, loaded)
                                     .of(part.number(), selected))
                     .orElse(selected);
+            if (shard.isPresent() && hosts.isEmpty()) {
+                notices.accept("shard %s has no host: all went to others, and a cluster's members stay together"
+                        .formatted(shard.get().label()));
+            }
             Optional<Archive.Former> earlier =
                     Optional.ofNullable(since.since).flatMap(wanted -> archive.former(wanted, context.series()));
             Optional<Archive.Former> former = earlier.map(found -> shard.isEmpty() ? found : found.only(hosts));

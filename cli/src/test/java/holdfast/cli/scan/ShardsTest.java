@@ -113,9 +113,43 @@ final class ShardsTest {
             assertThat(PracticeScan.run(cluster, "--checks", CHECKS).out()).contains("for the evidence");
             assertThat(PracticeScan.run(cluster, "--checks", CHECKS, "--shard", "1/1")
                             .out())
-                    .contains("next: ")
+                    .contains("next: holdfast checks")
+                    .doesNotContain("--shard");
+            assertThat(PracticeScan.run(cluster, "--checks", "sshd.password-authentication", "--shard", "1/1")
+                            .out())
+                    .contains("next, for the hosts of all shards: holdfast fix")
                     .doesNotContain("--shard");
         }
+    }
+
+    @Test
+    void whatIsAdvisedAfterShardsLeadsToTheEvidence() throws IOException {
+        String store = directory.resolve("common.db").toString();
+        String report = directory.resolve("shard.json").toString();
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            cluster.node(1).file("/etc/ssh/sshd_config", "PermitRootLogin yes\n");
+            PracticeScan.run(
+                    cluster, "--checks", CHECKS, "--shard", "1/1", "--store", store, "--report", "json=" + report);
+        }
+        Invocation stored = followed(followed(followed(Invocation.of("history", "--store", store))));
+        assertThat(stored.out()).contains("sshd -T -C");
+        assertThat(followed(Invocation.of("report", "show", report)).out()).contains("sshd -T -C");
+    }
+
+    /** Runs the command in the last line. */
+    private static Invocation followed(Invocation before) {
+        String last = before.out().strip().lines().toList().getLast();
+        Invocation next = Invocation.of(last.replaceFirst(".*?: holdfast ", "").split(" "));
+        assertThat(next.code()).as("%s: %s", last, next.err()).isZero();
+        return next;
+    }
+
+    @Test
+    void aShardWithoutHostsSaysWhy() throws IOException {
+        Path inventory = nodes.inventory(3, true);
+        assertThat(scan(inventory, "--shard", "1/2").err()
+                        + scan(inventory, "--shard", "2/2").err())
+                .containsOnlyOnce("has no host");
     }
 
     @Test
