@@ -76,7 +76,7 @@ public final class FarNodes {
 
     private static final Pattern STARTED = Pattern.compile("(Monotonic=|MainPID=|pid=)[1-9]\\d*");
     private static final Pattern MEMBER = Pattern.compile("\\bpve([123])\\b");
-    private static final Pattern PROBE = Pattern.compile("(?m)^(?:run )?([a-z][a-z.-]+) ");
+    private static final Pattern PROBE = Pattern.compile("(?m)^(?:run )?([a-z][a-z0-9.-]+) ");
 
     /** The names of the probes in each script that has come. */
     private static final Map<String, Set<String>> ASKED = new ConcurrentHashMap<>();
