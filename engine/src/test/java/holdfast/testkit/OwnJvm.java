@@ -12,7 +12,7 @@ public final class OwnJvm {
 
     private OwnJvm() {}
 
-    /** The lines that a class of the tests prints, on both outputs. */
+    /** The lines that a class of the tests prints. */
     public static List<String> run(String option, Class<?> main, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -21,7 +21,9 @@ public final class OwnJvm {
                 System.getProperty("java.class.path"),
                 main.getName()));
         command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         return new String(process.getInputStream().readAllBytes(), UTF_8)
                 .lines()
                 .toList();

@@ -132,8 +132,8 @@ public final class SshConnector implements Connector, HostKeyScanner {
     public Connection open(Target target, Consumer<Phase> progress) throws NodeException {
         return configured(target, () -> {
             HostSettings host = configs.resolve(target);
-            return through(host, progress, (via, leave) -> {
-                JumpHosts.Opened opened = connect(host, target.privateKey(), via, progress);
+            return through(host, progress, (via, leave, told) -> {
+                JumpHosts.Opened opened = connect(host, target.privateKey(), via, told);
                 return connection(opened, leave);
             });
         });
@@ -145,9 +145,9 @@ public final class SshConnector implements Connector, HostKeyScanner {
         return configured(target, () -> {
             HostSettings host = settings(target, usualPort);
             Map<String, Presented.HostKeyResult> keys = new LinkedHashMap<>();
-            String address = through(host, progress, (via, leave) -> {
+            String address = through(host, progress, (via, leave, told) -> {
                 try {
-                    return present(host, via, types, keys, progress);
+                    return present(host, via, types, keys, told);
                 } finally {
                     leave.run();
                 }
@@ -247,7 +247,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
          * @param via the nearest jump host; null without one
          * @param leave gives the jump host's tunnel back; the work's to call once it returns normally
          */
-        T with(JumpHosts.@Nullable Jump via, Runnable leave) throws NodeException;
+        T with(JumpHosts.@Nullable Jump via, Runnable leave, Consumer<Phase> progress) throws NodeException;
     }
 
     private <T> T through(HostSettings host, Consumer<Phase> progress, Work<T> work)
@@ -258,32 +258,38 @@ public final class SshConnector implements Connector, HostKeyScanner {
             refuseCommand(hop);
         }
         if (chain.isEmpty()) {
-            return work.with(null, () -> {});
+            return work.with(null, () -> {}, progress);
         }
         progress.accept(Phase.CONNECT);
         JumpHosts.Jump jump = jumps.through(chain);
-        while (true) {
-            Optional<Tunnels.Turn> free = jump.tunnels().tryEnter();
-            if (free.isEmpty()) {
-                progress.accept(Phase.WAIT);
+        Duration standstill = limit(host).multipliedBy(2);
+        Optional<Tunnels.Turn> free = jump.tunnels().tryEnter();
+        if (free.isEmpty()) {
+            progress.accept(Phase.WAIT);
+        }
+        Tunnels.Turn turn = free.isPresent() ? free.get() : jump.tunnels().enter(standstill);
+        try {
+            return inTurn(jump, turn, progress, work);
+        } catch (NodeException e) {
+            if (!Tunnel.isRefusal(e) || !turn.refused()) {
+                throw e;
             }
-            Tunnels.Turn turn = free.isPresent()
-                    ? free.get()
-                    : jump.tunnels().enter(limit(host).multipliedBy(2));
-            boolean handedOver = false;
-            try {
-                T done = work.with(jump, turn::leave);
-                turn.loggedIn();
-                handedOver = true;
-                return done;
-            } catch (NodeException e) {
-                if (!Tunnel.isRefusal(e) || !turn.backOff()) {
-                    throw e;
-                }
-            } finally {
-                if (!handedOver) {
-                    turn.leave();
-                }
+            progress.accept(Phase.WAIT);
+            return inTurn(jump, jump.tunnels().enterAmongFew(standstill), progress, work);
+        }
+    }
+
+    private static <T> T inTurn(JumpHosts.Jump jump, Tunnels.Turn turn, Consumer<Phase> progress, Work<T> work)
+            throws NodeException {
+        boolean handedOver = false;
+        try {
+            T done = work.with(jump, turn::leave, progress.andThen(turn::reached));
+            turn.loggedIn();
+            handedOver = true;
+            return done;
+        } finally {
+            if (!handedOver) {
+                turn.leave();
             }
         }
     }

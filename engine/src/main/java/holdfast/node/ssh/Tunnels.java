@@ -1,18 +1,20 @@
 package holdfast.node.ssh;
 
+import holdfast.node.Phase;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The ways through one jump host that are in use. Few log in at a time, since all share one connection; of those that are in and wait
- * for their node it carries many, until it refuses one. Waiting for one's turn is our own doing and no trouble of the host behind, so
- * it takes as long as it takes. Only where all stand still for a while does one more go in: a fix keeps a node's session open while
- * it proves itself through a new one.
+ * The ways through one jump host that are in use. All share one connection, so their number is found as TCP's slow start finds its
+ * window: few at first, one more for each visit that has ended, fewer after a slow login or a refusal. Waiting for one's turn is our
+ * own doing and no trouble of the host behind, so it takes as long as it takes. Only where all stand still for a while does one more
+ * go in: a fix keeps a node's session open while it proves itself through a new one.
  */
 final class Tunnels {
 
@@ -22,8 +24,8 @@ final class Tunnels {
     /** Each takes a file descriptor there, of usually 1,024; MaxSessions does not count them (sshd_config(5)). */
     static final int MOST = 250;
 
-    /** A host whose login takes longer may be dead. */
-    static final Duration SILENCE = Duration.ofSeconds(2);
+    /** A login that takes so long stands behind too much of others, or its host is dead. */
+    static final Duration SLOW = Duration.ofSeconds(2);
 
     /** Only the first in line watches for room. */
     private final Lock line = new ReentrantLock(true);
@@ -31,7 +33,8 @@ final class Tunnels {
     private final LongSupplier clock;
     private final Set<Turn> inUse = new HashSet<>();
     private final Set<Turn> logins = new HashSet<>();
-    private int limit = MOST;
+    private int limit = FEW;
+    private boolean isQuick;
     private long turns;
     private long newestLoggedIn;
     private long moved;
@@ -45,45 +48,64 @@ final class Tunnels {
     /** The right to one tunnel. */
     final class Turn {
         private final long number = ++turns;
-        private final long begun = clock.getAsLong();
-        private final int limitThen = limit;
         private final int inUseThen = inUse.size() + 1;
+        private long dialled;
+
+        /** Not before it dials and not after the key exchange: then it may be a person that is waited for. */
+        private boolean awaitsHost;
 
         private Turn() {}
+
+        void reached(Phase phase) {
+            synchronized (Tunnels.this) {
+                if (phase == Phase.CONNECT) {
+                    dialled = clock.getAsLong();
+                }
+                awaitsHost = phase == Phase.CONNECT || phase == Phase.HOST_KEY;
+            }
+        }
 
         void loggedIn() {
             synchronized (Tunnels.this) {
                 logins.remove(this);
                 newestLoggedIn = Math.max(newestLoggedIn, number);
+                isQuick = !isSlow();
+                if (!isQuick) {
+                    backOff();
+                }
                 Tunnels.this.notifyAll();
             }
         }
 
-        /** The jump host has refused it. Whether that may have been for their number: there are fewer then. */
-        boolean backOff() {
+        /** It was refused by the jump host, and given back. Whether that may have been for their number. */
+        boolean refused() {
             synchronized (Tunnels.this) {
-                int asked = Math.min(limitThen, Math.max(inUseThen, inUse.size()));
-                // Among few it was meant for this host, and so may the refusals before have been.
-                limit = asked <= FEW ? MOST : Math.clamp(asked * 3L / 4, FEW, limit);
-                return asked > FEW;
+                backOff();
+                return Math.max(inUseThen, inUse.size() + 1) > FEW;
             }
         }
 
         /** Gives it back; a second time does nothing. */
         void leave() {
             synchronized (Tunnels.this) {
-                logins.remove(this);
                 if (inUse.remove(this)) {
+                    boolean wasIn = !logins.remove(this);
+                    if (wasIn && isQuick) {
+                        limit = Math.min(MOST, limit + 1);
+                    }
                     moved = clock.getAsLong();
                     Tunnels.this.notifyAll();
                 }
             }
         }
 
+        private boolean isSlow() {
+            return clock.getAsLong() - dialled >= SLOW.toNanos();
+        }
+
         /** It is not a full line that holds it up where a later one has got in, or no script is on its way. */
         private boolean isSilent() {
-            return clock.getAsLong() - begun >= SILENCE.toNanos()
-                    && (newestLoggedIn > number || logins.size() == inUse.size());
+            return awaitsHost && isSlow() && (newestLoggedIn > number || logins.size() == inUse.size());
         }
     }
 
@@ -100,21 +122,32 @@ final class Tunnels {
     Turn enter(Duration standstill) throws InterruptedException {
         line.lockInterruptibly();
         try {
-            synchronized (this) {
-                while (!hasRoom() && clock.getAsLong() - moved < standstill.toNanos()) {
-                    // Silence is not told by anybody.
-                    wait(100);
-                }
-                return take();
-            }
+            return enterWhen(this::hasRoom, standstill);
         } finally {
             line.unlock();
         }
     }
 
+    /** The same for whom the jump host has refused among many; the others pass him. */
+    Turn enterAmongFew(Duration standstill) throws InterruptedException {
+        return enterWhen(() -> inUse.size() < FEW, standstill);
+    }
+
+    private synchronized Turn enterWhen(BooleanSupplier mayEnter, Duration standstill) throws InterruptedException {
+        while (!mayEnter.getAsBoolean() && clock.getAsLong() - moved < standstill.toNanos()) {
+            // Silence is not told by anybody.
+            wait(100);
+        }
+        return take();
+    }
+
     private boolean hasRoom() {
-        return inUse.size() < limit
-                && logins.stream().filter(turn -> !turn.isSilent()).count() < FEW;
+        long silent = logins.stream().filter(Turn::isSilent).count();
+        return inUse.size() - silent < limit && logins.size() - silent < FEW;
+    }
+
+    private void backOff() {
+        limit = Math.clamp(inUse.size() * 3L / 4, FEW, limit);
     }
 
     private Turn take() {

@@ -177,7 +177,7 @@ class HostKeyScanTest {
                 """.formatted(ssh.port));
         ssh.write(".ssh/known_hosts", "gate " + ssh.key("host_ed25519"));
         try (SshConnector connector = SshConnector.of(ssh.options())) {
-            // More than log in through one jump host at a time.
+            // More than the tunnels of one jump host: each is given back.
             for (int i = 0; i < Tunnels.FEW + 3; i++) {
                 Presented seen = connector.present(
                         OpenSsh.target("inner", 0), OptionalInt.empty(), List.of("ssh-rsa"), phase -> {});

@@ -1,6 +1,7 @@
 package holdfast.node.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.node.Connection;
 import holdfast.node.NodeException;
@@ -8,6 +9,7 @@ import holdfast.node.Phase;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,52 +20,54 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class JumpHostsTest {
 
-    private static final int NODES = 30;
+    private final Deque<Connection> open = new ArrayDeque<>();
 
     @Test
-    void itsLimitOfSessionsHoldsNobodyUp(@TempDir Path home) throws Exception {
-        try (OpenSsh gate = OpenSsh.started(home, "MaxSessions 1", "MaxStartups 2")) {
-            assertThat(mostAtATime(gate)).isEqualTo(NODES);
+    void itsLimitsOfSessionsHoldNobodyUp(@TempDir Path home) throws Exception {
+        try (OpenSsh gate = OpenSsh.started(home, "MaxSessions 1", "MaxStartups 2");
+                OpenSsh node = behind(gate);
+                SshConnector connector = SshConnector.of(gate.options())) {
+            visitUntil(connector, node, () -> open.size() == Tunnels.FEW + 5);
             assertThat(gate.log()).containsOnlyOnce("Accepted publickey");
+
+            assertThatThrownBy(() -> visit(connector, 1)).hasMessageContaining("cannot reach");
+            assertThat(gate.log()).as("a host that is down is tried once").containsOnlyOnce("port 1: failed");
         }
     }
 
     @Test
     void whomItRefusesForTheirNumberGetsInLater(@TempDir Path home) throws Exception {
-        try (OpenSsh gate = OpenSsh.started(home)) {
-            gate.limitFiles(NODES);
-            assertThat(mostAtATime(gate)).isBetween(Tunnels.FEW + 1, NODES - 1);
+        try (OpenSsh gate = OpenSsh.started(home);
+                OpenSsh node = behind(gate);
+                SshConnector connector = SshConnector.of(gate.options())) {
+            gate.limitFiles(24);
+            visitUntil(connector, node, () -> gate.log().contains("Too many open files"));
+            assertThat(open.getLast().execute(OpenSsh.command("true")).exit()).hasValue(0);
         }
     }
 
-    /** Logs in to all nodes, and stays there until one has to wait. */
-    private static int mostAtATime(OpenSsh gate) throws Exception {
-        try (OpenSsh node = new OpenSsh(gate.home)) {
-            node.start();
-            gate.write(
-                    ".ssh/config",
-                    "Host pve1\n HostName 127.0.0.1\n Port %d\n ProxyJump 127.0.0.1:%d"
-                            .formatted(node.port, gate.port));
-            gate.write(
-                    ".ssh/known_hosts",
-                    "%s %3$s\n%s %3$s".formatted(gate.name(), node.name(), gate.key("host_ed25519")));
-            try (SshConnector connector = SshConnector.of(gate.options())) {
-                return mostAtATime(connector);
+    private static OpenSsh behind(OpenSsh gate) throws Exception {
+        OpenSsh node = new OpenSsh(gate.home);
+        node.start();
+        gate.write(".ssh/config", "Host pve1\n HostName 127.0.0.1\n ProxyJump 127.0.0.1:" + gate.port);
+        gate.write(
+                ".ssh/known_hosts", "%s %3$s\n%s %3$s".formatted(gate.name(), node.name(), gate.key("host_ed25519")));
+        return node;
+    }
+
+    private void visitUntil(SshConnector connector, OpenSsh node, Callable<Boolean> isEnough) throws Exception {
+        for (int visits = 0; !isEnough.call(); visits++) {
+            assertThat(visits).as("visits").isLessThan(150);
+            visit(connector, node.port);
+        }
+    }
+
+    /** Logs in, and stays there until a later one has to wait. */
+    private void visit(SshConnector connector, int port) throws NodeException {
+        open.add(connector.open(OpenSsh.target("pve1", port), phase -> {
+            while (phase == Phase.WAIT && !open.isEmpty()) {
+                open.remove().close();
             }
-        }
-    }
-
-    private static int mostAtATime(SshConnector connector) throws NodeException {
-        Deque<Connection> open = new ArrayDeque<>();
-        int most = 0;
-        for (int i = 0; i < NODES; i++) {
-            open.add(connector.open(OpenSsh.target("pve1", 0), phase -> {
-                while (phase == Phase.WAIT && !open.isEmpty()) {
-                    open.remove().close();
-                }
-            }));
-            most = Math.max(most, open.size());
-        }
-        return most;
+        }));
     }
 }

@@ -2,10 +2,12 @@ package holdfast.node.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.node.Phase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -23,6 +25,12 @@ final class TunnelsTest {
 
     /** As many as may begin their login now. */
     private List<Tunnels.Turn> begin() {
+        List<Tunnels.Turn> all = free();
+        all.forEach(turn -> turn.reached(Phase.CONNECT));
+        return all;
+    }
+
+    private List<Tunnels.Turn> free() {
         return Stream.generate(tunnels::tryEnter)
                 .takeWhile(Optional::isPresent)
                 .map(Optional::orElseThrow)
@@ -39,59 +47,88 @@ final class TunnelsTest {
         return all;
     }
 
-    @Test
-    void fewLogInAtATimeAndManyAreIn() {
-        List<Tunnels.Turn> first = begin();
-        assertThat(first).hasSize(Tunnels.FEW);
-        first.forEach(Tunnels.Turn::loggedIn);
-        assertThat(fill()).hasSize(Tunnels.MOST - Tunnels.FEW);
-        first.getFirst().leave();
-        first.getFirst().leave();
-        assertThat(begin()).hasSize(1);
+    /** How many were in at each of so many times that all came and went. */
+    private List<Integer> rounds(int count) {
+        List<Integer> sizes = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            List<Tunnels.Turn> all = fill();
+            sizes.add(all.size());
+            all.forEach(Tunnels.Turn::leave);
+        }
+        return sizes;
+    }
+
+    private static FutureTask<Tunnels.Turn> waiting(Callable<Tunnels.Turn> enter) throws InterruptedException {
+        FutureTask<Tunnels.Turn> task = new FutureTask<>(enter);
+        assertThat(Thread.ofPlatform().daemon().start(task).join(Duration.ofMillis(150)))
+                .isFalse();
+        return task;
     }
 
     @Test
-    void whoWaitsGetsOneWhenAnotherIsIn() throws Exception {
+    void moreAreInAsVisitsEndButFewLogInAtATime() {
+        assertThat(rounds(7)).containsExactly(10, 20, 40, 80, 160, Tunnels.MOST, Tunnels.MOST);
+        assertThat(begin()).hasSize(Tunnels.FEW);
+    }
+
+    @Test
+    void whoWaitsGetsOneAndNeverTooMany() throws Exception {
         List<Tunnels.Turn> first = begin();
-        FutureTask<Tunnels.Turn> waiting = new FutureTask<>(() -> tunnels.enter(STANDSTILL));
-        Thread thread = Thread.ofPlatform().daemon().start(waiting);
-        assertThat(thread.join(Duration.ofMillis(250))).isFalse();
-        first.getFirst().loggedIn();
-        assertThat(waiting.get()).isNotIn(first);
+        List<FutureTask<Tunnels.Turn>> all = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            all.add(waiting(() -> tunnels.enter(STANDSTILL)));
+        }
+        first.subList(0, 3).forEach(Tunnels.Turn::leave);
+        first.getFirst().leave();
+        for (FutureTask<Tunnels.Turn> one : all) {
+            assertThat(one.get()).isNotIn(first);
+        }
         assertThat(begin()).isEmpty();
     }
 
     @Test
     void deadHostsKeepNobodyFromLoggingIn() {
         begin();
-        now.addAndGet(Tunnels.SILENCE.toNanos());
-        List<Tunnels.Turn> living = begin();
-        assertThat(living).hasSize(Tunnels.FEW);
-        living.forEach(Tunnels.Turn::loggedIn);
-        assertThat(begin()).hasSize(Tunnels.FEW);
+        now.addAndGet(Tunnels.SLOW.toNanos());
+        assertThat(rounds(2)).containsExactly(10, 20);
     }
 
     @Test
-    void loginsThatMayStandBehindOthersScriptsAreNotTakenForDead() {
-        begin().forEach(Tunnels.Turn::loggedIn);
-        begin();
-        now.addAndGet(Tunnels.SILENCE.toNanos());
+    void whoWaitsForAPasswordOrAPassphraseIsNotTakenForDead() {
+        Tunnels.Turn first = free().getFirst();
+        first.reached(Phase.CONNECT);
+        first.reached(Phase.AUTHENTICATE);
+        now.addAndGet(Tunnels.SLOW.toNanos());
         assertThat(begin()).isEmpty();
     }
 
     @Test
-    void eachRefusalMakesThemFewerUntilItIsTheHostsOwn() {
-        List<Integer> tried = new ArrayList<>();
-        for (boolean again = true; again; ) {
-            List<Tunnels.Turn> all = fill();
-            tried.add(all.size());
-            again = all.getLast().backOff();
-            all.forEach(Tunnels.Turn::leave);
-        }
-        assertThat(tried).startsWith(Tunnels.MOST).endsWith(Tunnels.FEW).doesNotHaveDuplicates();
-        assertThat(fill())
-                .as("one forbidden host slows no others down for good")
-                .hasSize(Tunnels.MOST);
+    void loginsBehindOthersAnswersAreNotTakenForDeadAndMakeThemFewer() {
+        rounds(3);
+        List<Tunnels.Turn> before = begin();
+        before.forEach(Tunnels.Turn::loggedIn);
+        List<Tunnels.Turn> slow = begin();
+        now.addAndGet(Tunnels.SLOW.toNanos());
+        assertThat(begin()).isEmpty();
+
+        slow.forEach(Tunnels.Turn::loggedIn);
+        slow.forEach(Tunnels.Turn::leave);
+        before.forEach(Tunnels.Turn::leave);
+        assertThat(rounds(2)).containsExactly(15, 30);
+    }
+
+    @Test
+    void whoIsRefusedAmongManyIsTriedAmongFew() throws Exception {
+        rounds(2);
+        List<Tunnels.Turn> all = fill();
+        all.getLast().leave();
+        assertThat(all.getLast().refused()).isTrue();
+        assertThat(begin()).isEmpty();
+        FutureTask<Tunnels.Turn> again = waiting(() -> tunnels.enterAmongFew(STANDSTILL));
+
+        all.forEach(Tunnels.Turn::leave);
+        again.get().leave();
+        assertThat(again.get().refused()).isFalse();
     }
 
     /** A fix holds a node's session while it waits for the proof through a new one. */
