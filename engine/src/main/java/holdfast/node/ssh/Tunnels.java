@@ -38,11 +38,13 @@ final class Tunnels {
     private long turns;
     private long newestLoggedIn;
     private long moved;
+    private long lastMany;
 
     /** @param clock in nanoseconds */
     Tunnels(LongSupplier clock) {
         this.clock = clock;
         this.moved = clock.getAsLong();
+        this.lastMany = moved;
     }
 
     /** The right to one tunnel. */
@@ -94,6 +96,7 @@ final class Tunnels {
                         limit = Math.min(MOST, limit + 1);
                     }
                     moved = clock.getAsLong();
+                    lastMany = inUse.size() >= FEW ? moved : lastMany;
                     Tunnels.this.notifyAll();
                 }
             }
@@ -130,7 +133,8 @@ final class Tunnels {
 
     /** The same for whom the jump host has refused among many; the others pass him. */
     Turn enterAmongFew(Duration standstill) throws InterruptedException {
-        return enterWhen(() -> inUse.size() < FEW, standstill);
+        // The jump host closes its ends later than we do.
+        return enterWhen(() -> inUse.size() < FEW && clock.getAsLong() - lastMany >= SLOW.toNanos(), standstill);
     }
 
     private synchronized Turn enterWhen(BooleanSupplier mayEnter, Duration standstill) throws InterruptedException {

@@ -124,9 +124,10 @@ final class TunnelsTest {
         all.getLast().leave();
         assertThat(all.getLast().refused()).isTrue();
         assertThat(begin()).isEmpty();
+        all.forEach(Tunnels.Turn::leave);
         FutureTask<Tunnels.Turn> again = waiting(() -> tunnels.enterAmongFew(STANDSTILL));
 
-        all.forEach(Tunnels.Turn::leave);
+        now.addAndGet(Tunnels.SLOW.toNanos());
         again.get().leave();
         assertThat(again.get().refused()).isFalse();
     }
