@@ -28,14 +28,7 @@ final class ScanTest {
     private static final Schema SCHEMA = JsonSchemas.at(JsonReport.SCHEMA_RESOURCE);
 
     private static Invocation scan(PracticeCluster cluster, String... more) {
-        List<String> words = new ArrayList<>(List.of(
-                "scan",
-                "-i",
-                cluster.inventory().toString(),
-                "-F",
-                cluster.sshConfig().toString()));
-        words.addAll(List.of(more));
-        return Invocation.of(words.toArray(String[]::new));
+        return PracticeScan.run(cluster, more);
     }
 
     /** Scans as JSON, and holds the report to its schema. */
