@@ -296,7 +296,7 @@ public final class Jinja {
                 }
                 value = switch (value) {
                     case Undefined undefined -> undefined;
-                    case Map<?, ?> map when map.containsKey(key) -> map.get(key);
+                    case Map<?, ?> map when key != null && map.containsKey(key) -> map.get(key);
                     case List<?> list
                     when key instanceof Long index && index < list.size() -> list.get(index.intValue());
                     // The key may be a secret.

@@ -83,6 +83,7 @@ final class JinjaTest {
                 "{{ user.__class__.__mro__ }}; is a template that only Ansible can evaluate",
                 "{{ user[0] | default('x') }}; is a template that only Ansible can evaluate",
                 "{{ login[1] | default('x') }}; is a template that only Ansible can evaluate",
+                "{{ login[none] }}; is a template that only Ansible can evaluate",
                 "{{ login[user] }}; is a template with a key that its map does not have",
                 "{{ login.ports[7] }}; is a template with an index beyond the end of its list",
                 "{{ user.upper() }}; is a template that only Ansible can evaluate",
