@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 /** AllowUsers, DenyUsers and their groups, as sshd_config(5) orders them. */
 final class Allowed {
 
-    /** The node tells both the patterns and the names, and each is tried against each. */
-    private static final long STEPS = 100_000_000;
-
     private Allowed() {}
 
     /**
@@ -49,11 +46,10 @@ final class Allowed {
 
     /** @param names all that they will be tried against */
     private static Stream<String> words(@Nullable String patterns, String names) {
-        if (patterns != null && (long) patterns.length() * names.length() > STEPS) {
-            throw new IllegalArgumentException("sshd's lists of users and groups are longer than is looked through");
+        if (patterns == null) {
+            return Stream.empty();
         }
-        return patterns == null
-                ? Stream.empty()
-                : Stream.of(patterns.strip().split("\\s+")).filter(pattern -> !pattern.isEmpty());
+        Globs.requireShort(patterns.length(), names);
+        return Stream.of(patterns.strip().split("\\s+")).filter(pattern -> !pattern.isEmpty());
     }
 }

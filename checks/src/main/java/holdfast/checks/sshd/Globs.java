@@ -8,7 +8,22 @@ import java.util.stream.Stream;
 /** The patterns of ssh_config(5): {@code *}, {@code ?}, comma lists with {@code !}, and networks. */
 final class Globs {
 
+    /** The node tells both the patterns and the names, and each is tried against each. */
+    private static final long STEPS = 100_000_000;
+
     private Globs() {}
+
+    /**
+     * Refuses what would hold a scan up.
+     *
+     * @param length of all patterns that will be tried against the names
+     */
+    static void requireShort(long length, String names) {
+        if (length * names.length() > STEPS) {
+            throw new IllegalArgumentException(
+                    "sshd's lists of users, groups and addresses are longer than is looked through");
+        }
+    }
 
     /** A network or a pattern against an address. */
     static boolean address(String pattern, String address) {

@@ -92,6 +92,8 @@ record Written(String main, List<Line> lines, Optional<Line> include) {
                 .filter(line -> keywords.contains(line.keyword()))
                 .filter(line -> same(line.value(), effective))
                 .toList();
+        Globs.requireShort(
+                candidates.stream().mapToLong(line -> line.match().length()).sum(), caller.user() + caller.address());
         return candidates.stream()
                 .filter(line -> !line.match().isEmpty() && mayApply(line.match(), caller))
                 .findFirst()
