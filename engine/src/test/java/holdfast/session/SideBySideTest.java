@@ -1,0 +1,47 @@
+package holdfast.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.node.Phase;
+import holdfast.testkit.OwnJvm;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.SocketChannel;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class SideBySideTest {
+
+    /** Visits 200 nodes, each with a socket that it holds until all have one, or for so many milliseconds. */
+    static final class Visiting {
+        private Visiting() {}
+
+        public static void main(String[] args) throws InterruptedException {
+            List<Integer> nodes = IntStream.range(0, 200).boxed().toList();
+            CountDownLatch all = new CountDownLatch(nodes.size());
+            List<Boolean> together = SideBySide.visit(1000, nodes, (node, progress) -> {
+                try (SocketChannel socket = SocketChannel.open()) {
+                    progress.accept(Phase.PROBE);
+                    all.countDown();
+                    return all.await(Long.parseLong(args[0]), TimeUnit.MILLISECONDS) && socket.isOpen();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+            System.out.println(together.size() + (together.contains(false) ? " in turns" : " at once"));
+        }
+    }
+
+    @Test
+    void moreNodesThanThereAreFileDescriptorsAreVisitedInTurns() throws IOException {
+        assertThat(OwnJvm.withFiles(190, Visiting.class, "1000")).containsExactly("200 in turns");
+    }
+
+    @Test
+    void whereThereAreEnoughNobodyWaits() throws IOException {
+        assertThat(OwnJvm.withFiles(1024, Visiting.class, "20000")).containsExactly("200 at once");
+    }
+}
