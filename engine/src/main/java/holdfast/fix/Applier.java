@@ -116,7 +116,7 @@ final class Applier {
 
     private Outcome attempted(Attempt attempt) {
         TargetPlan plan = attempt.plan;
-        String why;
+        String why = null;
         RootSession session = null;
         try {
             attempt.step("log in");
@@ -154,7 +154,8 @@ final class Applier {
             }
             why = "%s: this is a bug of holdfast, please report it: %s".formatted(attempt.step, e);
         } finally {
-            if (session != null && !attempt.begun) {
+            // To put all back, it may be the only way in that is left.
+            if (session != null && why == null) {
                 session.close();
             }
         }
@@ -163,9 +164,6 @@ final class Applier {
         try {
             return takeBack(attempt, session, why);
         } finally {
-            if (session != null) {
-                session.close();
-            }
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
@@ -411,7 +409,7 @@ final class Applier {
         return new Outcome(attempt.plan, State.APPLIED, "changed, proved and confirmed");
     }
 
-    /** Puts everything back, through whatever login still works, and reads back that it is. */
+    /** Puts everything back, through whatever login still works, and reads back that it is. Closes the session. */
     private Outcome takeBack(Attempt attempt, @org.jspecify.annotations.Nullable RootSession open, String why) {
         TargetPlan plan = attempt.plan;
         attempt.step = "put everything back";
@@ -425,47 +423,52 @@ final class Applier {
                 + Duration.ofSeconds(45).toNanos();
         RootSession session = open;
         String last = why;
-        while (true) {
-            try {
-                if (session == null) {
-                    session = sessions.open(attempt.target);
+        try {
+            while (true) {
+                try {
+                    if (session == null) {
+                        session = sessions.openUrgently(attempt.target, phase -> {});
+                    }
+                    Optional<Outcome> settled = askBack(attempt, session, why);
+                    if (settled.isPresent()) {
+                        return settled.get();
+                    }
+                    last = attempt.undone.isEmpty() ? "it could not be put back completely" : attempt.undone;
+                } catch (NodeException e) {
+                    last = e.why();
+                    if (session != null) {
+                        session.close();
+                        session = null;
+                    }
                 }
-                Optional<Outcome> settled = askBack(attempt, session, why);
-                if (settled.isPresent()) {
-                    session.close();
-                    return settled.get();
+                if (System.nanoTime() > patience) {
+                    return new Outcome(
+                            plan,
+                            State.UNCONFIRMED,
+                            "%s; and it could not be read back that everything is as it was: %s. Look at %s/%s on the node: 'sh %s/%s/rollback' puts it back"
+                                    .formatted(
+                                            why,
+                                            Clean.line(last, 300),
+                                            NodeScript.BASE,
+                                            attempt.state(),
+                                            NodeScript.BASE,
+                                            attempt.state()));
                 }
-                last = attempt.undone.isEmpty() ? "it could not be put back completely" : attempt.undone;
-            } catch (NodeException e) {
-                last = e.why();
-                if (session != null) {
-                    session.close();
-                    session = null;
+                try {
+                    Thread.sleep(2000);
+                } catch (InterruptedException e) {
+                    // Somebody is in a hurry; the node's own timer does the rest.
+                    Thread.currentThread().interrupt();
+                    return new Outcome(
+                            plan,
+                            State.UNCONFIRMED,
+                            "%s; interrupted while it was being put back: the node does it by itself within %d s"
+                                    .formatted(why, Math.max(0, attempt.left().toSeconds()) + 5));
                 }
             }
-            if (System.nanoTime() > patience) {
-                return new Outcome(
-                        plan,
-                        State.UNCONFIRMED,
-                        "%s; and it could not be read back that everything is as it was: %s. Look at %s/%s on the node: 'sh %s/%s/rollback' puts it back"
-                                .formatted(
-                                        why,
-                                        Clean.line(last, 300),
-                                        NodeScript.BASE,
-                                        attempt.state(),
-                                        NodeScript.BASE,
-                                        attempt.state()));
-            }
-            try {
-                Thread.sleep(2000);
-            } catch (InterruptedException e) {
-                // Somebody is in a hurry; the node's own timer does the rest.
-                Thread.currentThread().interrupt();
-                return new Outcome(
-                        plan,
-                        State.UNCONFIRMED,
-                        "%s; interrupted while it was being put back: the node does it by itself within %d s"
-                                .formatted(why, Math.max(0, attempt.left().toSeconds()) + 5));
+        } finally {
+            if (session != null) {
+                session.close();
             }
         }
     }

@@ -78,7 +78,7 @@ final class Logins {
         long reloading = System.nanoTime() + RELOADING.toNanos();
         while (true) {
             try {
-                return sessions.open(target);
+                return sessions.openUrgently(target, phase -> {});
             } catch (NodeException e) {
                 long now = System.nanoTime();
                 boolean moment = now - reloading < 0;

@@ -13,6 +13,14 @@ public interface Connector extends AutoCloseable {
      */
     Connection open(Target target, Consumer<Phase> progress) throws NodeException;
 
+    /**
+     * The same for whoever keeps another connection open until this one is made, or has a node's timer running: behind a jump host it
+     * does not wait for others to leave.
+     */
+    default Connection openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
+        return open(target, progress);
+    }
+
     @Override
     void close();
 }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.node.Command;
 import holdfast.node.Connection;
-import holdfast.node.Connector;
 import holdfast.node.Execution;
 import holdfast.node.HostKey;
 import holdfast.node.NodeException;
@@ -54,11 +53,10 @@ public final class RootSession implements AutoCloseable {
         this.time = time;
     }
 
-    /** As {@link Sessions#open} says. */
+    /** As {@link Sessions#open} says; the connection is closed where that fails. */
     static RootSession open(
-            Connector connector, Target target, Optional<Secret> sudoPassword, Clock time, Consumer<Phase> progress)
+            Connection connection, Target target, Optional<Secret> sudoPassword, Clock time, Consumer<Phase> progress)
             throws NodeException {
-        Connection connection = connector.open(target, progress);
         try {
             boolean root = connection.user().equals("root");
             Become become = Become.NOT_NEEDED;

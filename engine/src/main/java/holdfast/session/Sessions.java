@@ -34,7 +34,12 @@ public record Sessions(Connector connector, Optional<Secret> sudoPassword, Clock
      * @param progress is told each phase
      */
     public RootSession open(Target target, Consumer<Phase> progress) throws NodeException {
-        return RootSession.open(connector, target, sudoPassword, time, progress);
+        return RootSession.open(connector.open(target, progress), target, sudoPassword, time, progress);
+    }
+
+    /** The same for somebody who cannot wait for others, as {@link Connector#openUrgently} says. */
+    public RootSession openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
+        return RootSession.open(connector.openUrgently(target, progress), target, sudoPassword, time, progress);
     }
 
     /** The same by other connections. */

@@ -118,7 +118,7 @@ public final class TokenOperator implements AutoCloseable {
         List<Member> members = new ArrayList<>();
         List<Reading<RootSession>> opened = SideBySide.map(SIDE_BY_SIDE, assignments, assignment -> {
             try {
-                RootSession session = sessions.open(
+                RootSession session = sessions.openUrgently(
                         assignment.target(),
                         phase -> progress.reached(assignment.target().name(), phase));
                 progress.reached(assignment.target().name(), Phase.DONE);

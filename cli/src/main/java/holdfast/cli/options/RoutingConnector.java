@@ -12,10 +12,19 @@ public record RoutingConnector(Connector ssh, Connector local) implements Connec
 
     @Override
     public Connection open(Target target, Consumer<Phase> progress) throws NodeException {
+        return way(target).open(target, progress);
+    }
+
+    @Override
+    public Connection openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
+        return way(target).openUrgently(target, progress);
+    }
+
+    private Connector way(Target target) throws NodeException {
         if (target.unusable().isPresent()) {
             throw new NodeException(Phase.RESOLVE, "%s", target.unusable().get());
         }
-        return (target.local() ? local : ssh).open(target, progress);
+        return target.local() ? local : ssh;
     }
 
     @Override

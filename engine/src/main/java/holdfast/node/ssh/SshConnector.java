@@ -130,9 +130,18 @@ public final class SshConnector implements Connector, HostKeyScanner {
 
     @Override
     public Connection open(Target target, Consumer<Phase> progress) throws NodeException {
+        return open(target, /* isUrgent= */ false, progress);
+    }
+
+    @Override
+    public Connection openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
+        return open(target, /* isUrgent= */ true, progress);
+    }
+
+    private Connection open(Target target, boolean isUrgent, Consumer<Phase> progress) throws NodeException {
         return configured(target, () -> {
             HostSettings host = configs.resolve(target);
-            return through(host, progress, (via, leave, told) -> {
+            return through(host, isUrgent, progress, (via, leave, told) -> {
                 JumpHosts.Opened opened = connect(host, target.privateKey(), via, told);
                 return connection(opened, leave);
             });
@@ -145,13 +154,17 @@ public final class SshConnector implements Connector, HostKeyScanner {
         return configured(target, () -> {
             HostSettings host = settings(target, usualPort);
             Map<String, Presented.HostKeyResult> keys = new LinkedHashMap<>();
-            String address = through(host, progress, (via, leave, told) -> {
-                try {
-                    return present(host, via, types, keys, told);
-                } finally {
-                    leave.run();
-                }
-            });
+            String address = through(
+                    host,
+                    /* isUrgent= */ false,
+                    progress,
+                    (via, leave, told) -> {
+                        try {
+                            return present(host, via, types, keys, told);
+                        } finally {
+                            leave.run();
+                        }
+                    });
             return new Presented(address, keys);
         });
     }
@@ -250,7 +263,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         T with(JumpHosts.@Nullable Jump via, Runnable leave, Consumer<Phase> progress) throws NodeException;
     }
 
-    private <T> T through(HostSettings host, Consumer<Phase> progress, Work<T> work)
+    private <T> T through(HostSettings host, boolean isUrgent, Consumer<Phase> progress, Work<T> work)
             throws NodeException, SshConfigException, InterruptedException {
         refuseCommand(host);
         List<HostSettings> chain = JumpHosts.chain(host, configs);
@@ -262,6 +275,9 @@ public final class SshConnector implements Connector, HostKeyScanner {
         }
         progress.accept(Phase.CONNECT);
         JumpHosts.Jump jump = jumps.through(chain);
+        if (isUrgent) {
+            return inTurn(jump, jump.tunnels().enterUrgently(), progress, work);
+        }
         Duration standstill = limit(host).multipliedBy(2);
         Optional<Tunnels.Turn> free = jump.tunnels().tryEnter();
         if (free.isEmpty()) {

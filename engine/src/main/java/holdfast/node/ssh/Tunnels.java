@@ -13,8 +13,7 @@ import java.util.function.LongSupplier;
 /**
  * The ways through one jump host that are in use. All share one connection, so their number is found as TCP's slow start finds its
  * window: few at first, one more for each visit that has ended, fewer after a slow login or a refusal. Waiting for one's turn is our
- * own doing and no trouble of the host behind, so it takes as long as it takes. Only where all stand still for a while does one more
- * go in: a fix keeps a node's session open while it proves itself through a new one.
+ * own doing and no trouble of the host behind, so it takes as long as it takes. Where all stand still for a while, one more goes in.
  */
 final class Tunnels {
 
@@ -33,6 +32,7 @@ final class Tunnels {
     private final LongSupplier clock;
     private final Set<Turn> inUse = new HashSet<>();
     private final Set<Turn> logins = new HashSet<>();
+    private int most = MOST;
     private int limit = FEW;
     private boolean isQuick;
     private long turns;
@@ -93,7 +93,7 @@ final class Tunnels {
                 if (inUse.remove(this)) {
                     boolean wasIn = !logins.remove(this);
                     if (wasIn && isQuick) {
-                        limit = Math.min(MOST, limit + 1);
+                        limit = Math.min(most, limit + 1);
                     }
                     moved = clock.getAsLong();
                     lastMany = inUse.size() >= FEW ? moved : lastMany;
@@ -115,6 +115,16 @@ final class Tunnels {
     /** Takes one that is free. */
     synchronized Optional<Turn> tryEnter() {
         return hasRoom() ? Optional.of(take()) : Optional.empty();
+    }
+
+    /**
+     * Takes one beyond the limit. Each who is in may need such ones, too, and nobody could wait for them: few are let in from then
+     * on.
+     */
+    synchronized Turn enterUrgently() {
+        most = FEW;
+        limit = FEW;
+        return take();
     }
 
     /**

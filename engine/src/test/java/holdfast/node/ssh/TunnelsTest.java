@@ -132,7 +132,16 @@ final class TunnelsTest {
         assertThat(again.get().refused()).isFalse();
     }
 
-    /** A fix holds a node's session while it waits for the proof through a new one. */
+    /** A fix holds a node's session while it proves itself through a new one. */
+    @Test
+    void whoCannotWaitGoesInAndFewOthersFromThenOn() {
+        rounds(2);
+        List<Tunnels.Turn> all = fill();
+        tunnels.enterUrgently().leave();
+        all.forEach(Tunnels.Turn::leave);
+        assertThat(rounds(2)).containsExactly(Tunnels.FEW, Tunnels.FEW);
+    }
+
     @Test
     void whereAllStandStillOneMoreGoesIn() throws InterruptedException {
         fill();
