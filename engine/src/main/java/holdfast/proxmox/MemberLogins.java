@@ -28,7 +28,7 @@ public record MemberLogins(
         boolean isLinked,
         Map<String, Optional<String>> refused) {
 
-    /** The shell function {@code peer_ssh NAME ADDRESS COMMAND}. */
+    /** The shell function {@code peer_ssh NAME ADDRESS COMMAND [OPTION]}. */
     public static final String PEER_SSH = ScriptFile.beside(MemberLogins.class, "peer-ssh.sh");
 
     private static final String LOGIN = "login ";

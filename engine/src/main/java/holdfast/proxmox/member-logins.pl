@@ -12,22 +12,25 @@ while ($members =~ /"([A-Za-z0-9-]+)":\s*\{\s*"id":\s*\d+,\s*"online":\s*1,\s*"i
 # A ring that begins behind this node: sshd turns some away when ten are not in yet (sshd_config(5), MaxStartups).
 my @asked = (@behind, @before);
 splice @asked, 8 if @asked > 8;
-my @running;
+my ($begun, @running) = time;
 for my $peer (@asked) {
     my $child = open(my $in, "-|") // give_up("no process: $!");
-    if (!$child) {
-        open(STDERR, ">&", \*STDOUT);
-        exec "sh", "-c", "$function\npeer_ssh \"\$1\" \"\$2\" true", "sh", @$peer;
-        exit 127;
-    }
-    push @running, [$peer->[0], $in];
+    if (!$child) { login(@$peer); exit 0 }
+    push @running, $in;
 }
 section("name", $me);
-for (@running) {
-    my ($name, $in) = @$_;
-    my $said = do { local $/; <$in> };
-    close($in);
-    section("login $name", $said, $? & 127 ? 128 : $? >> 8);
+for my $in (@running) { print while <$in>; close($in) or give_up("a login was cut off") }
+# One that is turned away before sshd's greeting is tried again while there is time for it; newer clients tell that only when they are
+# verbose. No other is: a failed login is held against this member.
+sub login {
+    my ($name, $address) = @_;
+    while (1) {
+        my ($said, $status) = output("sh", "-c", "$function\npeer_ssh \"\$1\" \"\$2\" true -oLogLevel=VERBOSE", "sh", $name, $address);
+        return section("login $name") if !$status;
+        $said =~ s/^(?:OpenSSH_|Authenticated to |Transferred: |Bytes per second: ).*\n//mg;
+        return section("login $name", $said, $status) if $said !~ /^kex_exchange_identification: /m || time - $begun > 6;
+        select undef, undef, undef, 0.3 + rand 1;
+    }
 }
 # Whether the cluster knows this node's keys, and that is all that is told of them.
 sub known {
