@@ -26,4 +26,9 @@ public record ProbeCommand(String name, String command, Duration limit, Recall r
     public ProbeCommand(String name, String command, Duration limit) {
         this(name, command, limit, Recall.NOTHING, "");
     }
+
+    /** The same as it is sent with words in {@code before}. */
+    public ProbeCommand given(String words) {
+        return new ProbeCommand(name, command, limit, Recall.NOTHING, words);
+    }
 }

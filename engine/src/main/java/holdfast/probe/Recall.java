@@ -19,7 +19,14 @@ public sealed interface Recall {
      *
      * @param lasts whether an answer is worth it; one of an outage is not
      */
-    record Daily(Predicate<String> lasts) implements Recall {}
+    record Daily(Predicate<String> lasts) implements Recall {
+
+        /**
+         * A scan tells it in {@code before} how many members may ask a server at once. Where more would, it ends with this status
+         * (EX_TEMPFAIL), and is run again in its turn, without the number.
+         */
+        public static final int DEFERRED = 75;
+    }
 
     /**
      * It goes on from there: the command finds a few words of its last answer in the variable {@code before}.

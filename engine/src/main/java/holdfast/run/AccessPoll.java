@@ -174,10 +174,7 @@ public final class AccessPoll {
             this.answers = reading.answers();
             this.membership = read(Membership.PROBE);
             this.access = read(ClusterAccess.PROBE);
-            this.authority = read(Certificates.PROBE).then(Certificates::authority)
-                            instanceof Reading.Known<Certificates.Certificate>(var known)
-                    ? Optional.of(known.fingerprint())
-                    : Optional.empty();
+            this.authority = ClusterKey.of(reading.source()).authority();
         }
 
         private <T> Reading<T> read(Probe<T> probe) {

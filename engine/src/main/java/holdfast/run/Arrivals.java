@@ -9,7 +9,6 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -19,9 +18,7 @@ import java.util.Set;
 final class Arrivals {
 
     private final IdentityHashMap<Assignment, Integer> places = new IdentityHashMap<>();
-    private final Map<Cluster, List<Visited>> waiting = new HashMap<>();
-
-    private record Cluster(Optional<String> authority, Optional<String> name) {}
+    private final Map<ClusterKey, List<Visited>> waiting = new HashMap<>();
 
     Arrivals(List<Assignment> inventory) {
         inventory.forEach(assignment -> places.put(assignment, places.size()));
@@ -33,8 +30,7 @@ final class Arrivals {
             return List.of(node);
         }
         Membership membership = node.clustered().get();
-        Cluster cluster = new Cluster(node.authority, membership.clusterName());
-        List<Visited> members = waiting.computeIfAbsent(cluster, first -> new ArrayList<>());
+        List<Visited> members = waiting.computeIfAbsent(node.cluster, first -> new ArrayList<>());
         members.add(node);
         Set<String> missing = new HashSet<>(membership.memberNames());
         members.forEach(
@@ -42,7 +38,7 @@ final class Arrivals {
         if (!missing.isEmpty()) {
             return List.of();
         }
-        waiting.remove(cluster);
+        waiting.remove(node.cluster);
         members.sort(Comparator.comparingInt(member -> places.getOrDefault(member.assignment, 0)));
         return members;
     }

@@ -23,7 +23,7 @@ record Datacenter(List<Visited> nodes, Optional<Clusters.Group<Visited>> cluster
         for (Clusters.Group<Visited> group : Clusters.group(
                 visited.stream().filter(node -> node.clustered().isPresent()).toList(),
                 node -> node.clustered().orElseThrow(),
-                node -> node.authority)) {
+                node -> node.cluster.authority())) {
             all.add(new Datacenter(
                     group.members(), Optional.of(group), group.id().map(authority -> authority + " " + group.name())));
         }
@@ -33,7 +33,7 @@ record Datacenter(List<Visited> nodes, Optional<Clusters.Group<Visited>> cluster
                         List.of(node),
                         Optional.empty(),
                         node.membership instanceof Reading.Known<Membership>(var known)
-                                ? node.authority.map(authority -> authority + " " + known.nodeName())
+                                ? node.cluster.authority().map(authority -> authority + " " + known.nodeName())
                                 : Optional.empty()));
             }
         }

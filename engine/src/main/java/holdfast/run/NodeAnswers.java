@@ -47,7 +47,12 @@ record NodeAnswers(
 
     /** @throws NodeException naming the phase that failed */
     static NodeAnswers read(
-            Sessions sessions, Target target, Collection<ProbeCommand> commands, Past past, Consumer<Phase> progress)
+            Sessions sessions,
+            Target target,
+            Collection<ProbeCommand> commands,
+            Past past,
+            DeferredProbes deferred,
+            Consumer<Phase> progress)
             throws NodeException {
         try (RootSession session = sessions.open(target, progress)) {
             progress.accept(Phase.PROBE);
@@ -56,7 +61,7 @@ record NodeAnswers(
                     hostKey.map(key -> past.ofMachine(machine(target, key))).orElse(LastVisit.NONE);
             Revisit revisit = new Revisit(commands, last.kept(), sessions.time().instant());
             EarlierAnswers earlier = new EarlierAnswers(last.packed());
-            Readings readings = revisit.complete(session.collect(revisit.due(), earlier));
+            Readings readings = revisit.complete(deferred.collect(due -> session.collect(due, earlier), revisit.due()));
             return new NodeAnswers(
                     readings, session.address(), hostKey, revisit.asOf(), revisit.kept(readings), earlier);
         }

@@ -26,6 +26,7 @@ final class NodeReader {
     private final int forks;
     private final Progress progress;
     private final Past past;
+    private final DeferredProbes deferred = new DeferredProbes();
 
     /**
      * @param forks how many nodes are visited at the same time, at least 1
@@ -109,7 +110,7 @@ final class NodeReader {
         Optional<NodeResult.Trouble> trouble = Optional.empty();
         boolean loginHung = false;
         try {
-            answers = Reading.known(NodeAnswers.read(sessions, target, commands, past, phase -> {
+            answers = Reading.known(NodeAnswers.read(sessions, target, commands, past, deferred, phase -> {
                 place.accept(phase);
                 progress.reached(target.name(), phase);
             }));

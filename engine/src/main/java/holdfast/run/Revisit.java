@@ -84,9 +84,7 @@ final class Revisit {
 
     private static ProbeCommand goingOn(ProbeCommand command, Recall.Continued continued, KeptAnswer last) {
         String before = continued.before().apply(last.text());
-        return before.isEmpty() || before.length() > WORDS
-                ? command
-                : new ProbeCommand(command.name(), command.command(), command.limit(), Recall.NOTHING, before);
+        return before.isEmpty() || before.length() > WORDS ? command : command.given(before);
     }
 
     /** What has to be asked. */

@@ -4,7 +4,6 @@ import holdfast.inventory.Assignment;
 import holdfast.memory.Memory;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
-import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Membership;
 import holdfast.proxmox.NodeFacts;
 import holdfast.result.Finding;
@@ -25,8 +24,7 @@ final class Visited {
     final Reading<NodeFacts> facts;
     final Reading<Membership> membership;
     final Optional<Machine> machine;
-    /** The fingerprint of its CA's certificate. */
-    final Optional<String> authority;
+    final ClusterKey cluster;
     /** When the answers were given that were not asked for at this visit, by the probes' names. */
     final Map<String, Instant> asOf;
     /** The probes whose output was not sent again. */
@@ -48,10 +46,7 @@ final class Visited {
         this.facts = source.then(NodeFacts.PROBE::read).then(known -> Reading.known(shared(known, interner)));
         this.membership = source.then(Membership.PROBE::read).then(known -> Reading.known(shared(known, interner)));
         this.machine = Machine.of(assignment.target(), reading.answers());
-        this.authority = source.then(Certificates.PROBE::read).then(Certificates::authority)
-                        instanceof Reading.Known<Certificates.Certificate>(var known)
-                ? interner.intern(Optional.of(known.fingerprint()))
-                : Optional.empty();
+        this.cluster = interner.intern(ClusterKey.of(source));
         Optional<NodeAnswers> said = reading.answers() instanceof Reading.Known<NodeAnswers>(var known)
                 ? Optional.of(known)
                 : Optional.empty();

@@ -10,6 +10,7 @@ import holdfast.probe.Source;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -52,6 +53,14 @@ public final class Readings implements Source {
         Map<String, Reading<Output>> all = new HashMap<>(answers);
         all.putAll(others);
         return new Readings(all, asBefore, clock, now, login);
+    }
+
+    /** The same with what a later script of the same visit was answered. */
+    public Readings followedBy(Readings later) {
+        Set<String> unsent = new HashSet<>(asBefore);
+        unsent.removeAll(later.answers.keySet());
+        unsent.addAll(later.asBefore);
+        return new Readings(with(later.answers).answers, unsent, clock, now, login);
     }
 
     /** By the probes' names. */

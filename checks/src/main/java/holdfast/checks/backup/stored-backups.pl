@@ -44,11 +44,17 @@ sub newest {
     return join "", map { "backup\t$name\t$_\t$newest{$_}[0]\t$newest{$_}[1]\n" } sort { $a <=> $b } keys %newest;
 }
 
-my (@asked, $silent);
-for my $name (sort keys %all) {
+my @names = grep { my @only = split /[,; ]+/, $all{$_}{nodes} // ""; !@only || grep { $_ eq $node } @only } sort keys %all;
+
+# More members than the scan allows would ask the same server: this one waits for its turn (Recall.Daily).
+if ($ENV{before} && grep { away($all{$_}) } @names) {
+    my $online = () = (slurp("/etc/pve/.members") // "") =~ /"online":\s*1/g;
+    exit 75 if $online > $ENV{before};
+}
+
+my @asked;
+for my $name (@names) {
     my $storage = $all{$name};
-    my %only = map { $_ => 1 } split /[,; ]+/, $storage->{nodes} // "";
-    next if %only && !$only{$node};
     my ($server) = ($storage->{server} // "") =~ /^([A-Za-z0-9_.:-]{1,253})$/;
     if (defined $server && $server !~ /^(?:[0-9.]+|.*:.*)$/) {
         local $patience = 5;

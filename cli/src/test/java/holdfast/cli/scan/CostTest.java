@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class CostTest {
 
-    private static final int NODES = 6;
+    /** The most that do not take turns at their backup server. */
+    private static final int NODES = 5;
 
     @Test
     void aScanTakesNoMoreThanItDid(@TempDir Path directory) throws Exception {

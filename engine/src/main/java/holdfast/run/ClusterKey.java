@@ -1,0 +1,26 @@
+package holdfast.run;
+
+import holdfast.probe.Reading;
+import holdfast.probe.Source;
+import holdfast.proxmox.Certificates;
+import holdfast.proxmox.Membership;
+import java.util.Optional;
+
+/**
+ * Which cluster a node says that it belongs to, before all have answered.
+ *
+ * @param authority the fingerprint of its CA's certificate
+ */
+record ClusterKey(Optional<String> authority, Optional<String> name) {
+
+    static ClusterKey of(Reading<Source> source) {
+        return new ClusterKey(
+                source.then(Certificates.PROBE::read).then(Certificates::authority)
+                                instanceof Reading.Known<Certificates.Certificate>(var ca)
+                        ? Optional.of(ca.fingerprint())
+                        : Optional.empty(),
+                source.then(Membership.PROBE::read) instanceof Reading.Known<Membership>(var membership)
+                        ? membership.clusterName()
+                        : Optional.empty());
+    }
+}

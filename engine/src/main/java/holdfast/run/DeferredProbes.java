@@ -1,0 +1,62 @@
+package holdfast.run;
+
+import holdfast.node.NodeException;
+import holdfast.node.Phase;
+import holdfast.probe.Output;
+import holdfast.probe.ProbeCommand;
+import holdfast.probe.Reading;
+import holdfast.probe.Recall;
+import holdfast.session.Readings;
+import holdfast.text.Clean;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Has the members of a large cluster ask a server that they share in turns. The nodes tell whether that is needed, and which cluster
+ * they are in: it takes no history and no groups, and a second script of those alone who have to wait.
+ */
+final class DeferredProbes {
+
+    private final Map<ClusterKey, ClusterLimit> limits = new ConcurrentHashMap<>();
+
+    /** Runs commands on one node. */
+    interface Node {
+        Readings collect(List<ProbeCommand> commands) throws NodeException;
+    }
+
+    /** The answers to all commands, those that had to wait among them. */
+    Readings collect(Node node, List<ProbeCommand> commands) throws NodeException {
+        Readings first = node.collect(commands.stream()
+                .map(command -> mayWait(command) ? command.given(Integer.toString(ClusterLimit.FEW)) : command)
+                .toList());
+        List<ProbeCommand> deferred = commands.stream()
+                .filter(command -> mayWait(command)
+                        && first.output(command) instanceof Reading.Known<Output>(var output)
+                        && output.exit() == Recall.Daily.DEFERRED)
+                .toList();
+        if (deferred.isEmpty()) {
+            return first;
+        }
+        ClusterLimit limit =
+                limits.computeIfAbsent(ClusterKey.of(Reading.known(first)), key -> new ClusterLimit(System::nanoTime));
+        try {
+            ClusterLimit.Permit permit = limit.acquire();
+            try (permit) {
+                return first.followedBy(node.collect(deferred));
+            }
+        } catch (NodeException e) {
+            Map<String, Reading<Output>> lost = new HashMap<>();
+            deferred.forEach(command -> lost.put(command.name(), Reading.unknown("%s", Clean.line(e.why(), 500))));
+            return first.with(lost);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NodeException(e, Phase.PROBE, "interrupted");
+        }
+    }
+
+    private static boolean mayWait(ProbeCommand command) {
+        return command.recall() instanceof Recall.Daily;
+    }
+}

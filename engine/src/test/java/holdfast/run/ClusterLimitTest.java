@@ -1,0 +1,44 @@
+package holdfast.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+final class ClusterLimitTest {
+
+    /** How many ask in each of five waves, where a server takes so long for each of them. */
+    private static List<Integer> waves(Duration each) throws InterruptedException {
+        AtomicLong now = new AtomicLong();
+        ClusterLimit limit = new ClusterLimit(now::get);
+        List<Integer> sizes = new ArrayList<>();
+        while (sizes.size() < 5) {
+            List<ClusterLimit.Permit> wave = new ArrayList<>();
+            while (limit.hasRoom()) {
+                wave.add(limit.acquire());
+            }
+            now.addAndGet(each.toNanos() * wave.size());
+            wave.forEach(ClusterLimit.Permit::close);
+            sizes.add(wave.size());
+        }
+        return sizes;
+    }
+
+    @Test
+    void aQuickServerIsAskedByMoreAndMore() throws InterruptedException {
+        assertThat(waves(Duration.ofMillis(10))).containsExactly(5, 10, 20, 40, 80);
+    }
+
+    @Test
+    void oneThatSlowsDownIsAskedByFewer() throws InterruptedException {
+        assertThat(waves(Duration.ofMillis(400))).containsExactly(5, 10, 20, 5, 10);
+    }
+
+    @Test
+    void oneThatIsSlowForAFewIsNeverAskedByMore() throws InterruptedException {
+        assertThat(waves(Duration.ofSeconds(3))).containsOnly(ClusterLimit.FEW);
+    }
+}
