@@ -8,6 +8,7 @@ import holdfast.journal.Entry;
 import holdfast.journal.Entry.State;
 import holdfast.journal.JournalException;
 import holdfast.node.NodeException;
+import holdfast.node.Phase;
 import holdfast.policy.Policy;
 import holdfast.probe.Source;
 import holdfast.session.RootSession;
@@ -20,6 +21,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -74,14 +78,22 @@ final class Applier {
         this.watcher = watcher;
     }
 
-    /** Applies the plan. Interruption puts everything back. */
-    Outcome apply(TargetPlan plan) {
+    static Outcome notTouched(TargetPlan plan) {
+        return new Outcome(plan, State.NOT_TOUCHED, "the run was stopped before");
+    }
+
+    /**
+     * Applies the plan. Interruption puts everything back.
+     *
+     * @param isStopped whether nothing more may be begun: who has waited at a jump host has not begun yet
+     */
+    Outcome apply(TargetPlan plan, BooleanSupplier isStopped) {
         if (!plan.changes()) {
             return new Outcome(plan, State.UNCHANGED, "it is as it should be already");
         }
         Attempt attempt = new Attempt(plan, order.run(), time, journal, watcher);
         try {
-            return plan.leftBy().isPresent() ? finish(attempt, plan.leftBy().get()) : attempted(attempt);
+            return plan.leftBy().isPresent() ? finish(attempt, plan.leftBy().get()) : attempted(attempt, isStopped);
         } finally {
             watcher.disarmed(plan.target());
         }
@@ -114,13 +126,17 @@ final class Applier {
         }
     }
 
-    private Outcome attempted(Attempt attempt) {
+    private Outcome attempted(Attempt attempt, BooleanSupplier isStopped) {
         TargetPlan plan = attempt.plan;
         String why = null;
         RootSession session = null;
         try {
             attempt.step("log in");
-            session = sessions.open(attempt.target);
+            Set<Phase> phases = ConcurrentHashMap.newKeySet();
+            session = sessions.open(attempt.target, phases::add);
+            if (phases.contains(Phase.WAIT) && isStopped.getAsBoolean()) {
+                return notTouched(plan);
+            }
             gate(attempt, session);
             Map<String, Map<String, Optional<String>>> peersBefore = peers(attempt, session);
             prepare(attempt, session);

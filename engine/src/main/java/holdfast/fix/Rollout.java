@@ -177,11 +177,11 @@ public final class Rollout {
     private Outcome one(TargetPlan target, int allowed, boolean lost) {
         Outcome outcome;
         if (stopped.get() || lost) {
-            outcome = new Outcome(target, State.NOT_TOUCHED, "the run was stopped before");
+            outcome = Applier.notTouched(target);
         } else {
             current.put(Thread.currentThread(), target.target());
             try {
-                outcome = applier.apply(target);
+                outcome = applier.apply(target, stopped::get);
             } finally {
                 current.remove(Thread.currentThread());
             }

@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
+import holdfast.journal.Entry.State;
+import holdfast.journal.JournalException;
+import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.PracticeCluster;
 import holdfast.lab.embedded.PracticeNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.security.KeyPair;
-import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Collections;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.keyprovider.KeyPairProvider;
 import org.apache.sshd.server.SshServer;
@@ -20,21 +22,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A fix holds a tunnel for each node, and needs another one before the node's timer runs out. */
+@Timeout(300)
 final class BehindJumpHostTest extends OwnState {
 
-    /** With so long a ConnectTimeout nobody is let in because all stand still. */
-    @Test
-    @Timeout(300)
-    void moreNodesThanTunnelsAreFixedAndProved() throws IOException {
-        int[] sizes = new int[18];
-        Arrays.fill(sizes, 1);
-        AtomicInteger logins = new AtomicInteger();
+    /** The canary, ten for the tunnels that any jump host is asked for, and two who wait. */
+    private static PracticeCluster fleet() throws IOException {
+        return PracticeCluster.fleet(
+                Collections.nCopies(13, 1).stream().mapToInt(size -> size).toArray());
+    }
+
+    /** Starts the API of each. With so long a ConnectTimeout nobody is let in because all stand still. */
+    private static Invocation fix(PracticeCluster fleet) throws IOException {
         KeyPair key = PracticeNode.newKey();
-        try (PracticeCluster fleet = PracticeCluster.fleet(sizes);
-                SshServer gate = SshServer.setUpDefaultServer()) {
+        try (SshServer gate = SshServer.setUpDefaultServer()) {
             gate.setHost("127.0.0.1");
             gate.setKeyPairProvider(KeyPairProvider.wrap(key));
-            gate.setPublickeyAuthenticator((user, offered, session) -> logins.incrementAndGet() > 0);
+            gate.setPublickeyAuthenticator((user, offered, session) -> true);
             gate.setForwardingFilter(AcceptAllForwardingFilter.INSTANCE);
             gate.start();
             Files.writeString(
@@ -46,13 +49,31 @@ final class BehindJumpHostTest extends OwnState {
                     "[127.0.0.1]:%d %s\n".formatted(gate.getPort(), PublicKeyEntry.toString(key.getPublic())),
                     StandardOpenOption.APPEND);
             fleet.nodes().forEach(node -> node.file("/state/pveproxy", "inactive"));
+            return FixBench.fix(fleet, "--checks", "pveproxy.listening");
+        }
+    }
 
-            Invocation run = FixBench.fix(fleet, "--checks", "pveproxy.listening");
-
+    /** After quick logins there would be tunnels for all. */
+    @Test
+    void moreNodesThanTunnelsAreFixedAndProved() throws IOException {
+        try (PracticeCluster fleet = fleet()) {
+            fleet.nodes().forEach(node -> node.fault(new Fault.SlowLogin()));
+            Invocation run = fix(fleet);
             assertThat(run.code()).as(run.out() + run.err()).isZero();
             assertThat(fleet.nodes())
                     .allMatch(node -> node.read("/state/pveproxy").strip().equals("active"));
-            assertThat(logins).hasPositiveValue();
+        }
+    }
+
+    @Test
+    void whoStillWaitsForATunnelWhenOthersFailIsNotTouched() throws IOException, JournalException {
+        try (PracticeCluster fleet = fleet()) {
+            fleet.nodes().stream().skip(1).forEach(node -> node.file("/state/pveproxy.broken", "Job failed\n"));
+            Invocation run = fix(fleet);
+            assertThat(FixBench.ended(FixBench.journal(run), State.NOT_TOUCHED))
+                    .as(run.out())
+                    .isNotEmpty();
+            assertThat(fleet.nodes()).anyMatch(node -> !node.has("/var/lib/holdfast"));
         }
     }
 }

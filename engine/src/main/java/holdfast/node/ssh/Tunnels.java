@@ -51,7 +51,7 @@ final class Tunnels {
     final class Turn {
         private final long number = ++turns;
         private final int inUseThen = inUse.size() + 1;
-        private long dialled;
+        private long dialled = clock.getAsLong();
 
         /** Not before it dials and not after the key exchange: then it may be a person that is waited for. */
         private boolean awaitsHost;
@@ -95,6 +95,7 @@ final class Tunnels {
                     if (wasIn && isQuick) {
                         limit = Math.min(most, limit + 1);
                     }
+                    most = inUse.isEmpty() ? MOST : most;
                     moved = clock.getAsLong();
                     lastMany = inUse.size() >= FEW ? moved : lastMany;
                     Tunnels.this.notifyAll();
@@ -118,10 +119,13 @@ final class Tunnels {
     }
 
     /**
-     * Takes one beyond the limit. Each who is in may need such ones, too, and nobody could wait for them: few are let in from then
-     * on.
+     * Takes one beyond the limit, and waits only for logins that have just begun. Each who is in may need such ones, too: few others
+     * are let in until all have left.
      */
-    synchronized Turn enterUrgently() {
+    synchronized Turn enterUrgently() throws InterruptedException {
+        while (logins.stream().filter(turn -> !turn.isSlow()).count() >= FEW) {
+            wait(100);
+        }
         most = FEW;
         limit = FEW;
         return take();

@@ -134,12 +134,25 @@ final class TunnelsTest {
 
     /** A fix holds a node's session while it proves itself through a new one. */
     @Test
-    void whoCannotWaitGoesInAndFewOthersFromThenOn() {
+    void whoCannotWaitGoesInAndFewOthersUntilAllHaveLeft() throws InterruptedException {
         rounds(2);
         List<Tunnels.Turn> all = fill();
-        tunnels.enterUrgently().leave();
+        Tunnels.Turn proof = tunnels.enterUrgently();
+        proof.loggedIn();
         all.forEach(Tunnels.Turn::leave);
-        assertThat(rounds(2)).containsExactly(Tunnels.FEW, Tunnels.FEW);
+        assertThat(rounds(2)).containsOnly(Tunnels.FEW - 1);
+        proof.leave();
+        assertThat(rounds(2)).containsExactly(10, 20);
+    }
+
+    @Test
+    void fewOfThoseLogInAtATimeAndNoneWaitsForADeadHost() throws Exception {
+        for (int i = 0; i < Tunnels.FEW; i++) {
+            tunnels.enterUrgently().reached(Phase.CONNECT);
+        }
+        FutureTask<Tunnels.Turn> next = waiting(tunnels::enterUrgently);
+        now.addAndGet(Tunnels.SLOW.toNanos());
+        assertThat(next.get()).isNotNull();
     }
 
     @Test

@@ -20,6 +20,9 @@ public sealed interface Fault {
     /** Login never ends, as with a hung {@code /etc/pve}. */
     record HangInAuthentication() implements Fault {}
 
+    /** Each login takes two seconds more, as over a long line. */
+    record SlowLogin() implements Fault {}
+
     /** Nobody is let in any more; who is in stays in. */
     record RefuseLogins() implements Fault {}
 

@@ -182,7 +182,7 @@ public final class PracticeNode implements AutoCloseable {
         return node;
     }
 
-    /** What goes wrong before the server's first word. */
+    /** What goes wrong before anybody can log in. */
     private record Greeting(PracticeNode node) implements SessionListener {
         @Override
         public void sessionCreated(Session session) {
@@ -202,6 +202,17 @@ public final class PracticeNode implements AutoCloseable {
             }
             if (node.has(Fault.OtherProtocol.class) || node.has(Fault.HangUp.class)) {
                 session.close(true);
+            }
+        }
+
+        @Override
+        public void sessionEvent(Session session, Event event) {
+            if (event == Event.KeyEstablished && node.has(Fault.SlowLogin.class)) {
+                try {
+                    TimeUnit.SECONDS.sleep(2);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
             }
         }
     }

@@ -128,6 +128,7 @@ final class TreeCommand implements Command {
                 case Fault.OtherProtocol protocol -> {}
                 case Fault.OtherHostKey key -> {}
                 case Fault.HangInAuthentication hang -> {}
+                case Fault.SlowLogin slow -> {}
                 case Fault.RefuseLogins refuse -> {}
                 case Fault.CutOff cut -> {}
                 case Fault.ExitStatus exit -> {}
