@@ -10,16 +10,23 @@ import org.junit.jupiter.api.Test;
 
 final class ClusterLimitTest {
 
+    private static final int MEMBERS = 100;
+
+    private static List<ClusterLimit.Permit> wave(ClusterLimit limit) throws InterruptedException {
+        List<ClusterLimit.Permit> wave = new ArrayList<>();
+        while (limit.hasRoom() && wave.size() < MEMBERS) {
+            wave.add(limit.acquire());
+        }
+        return wave;
+    }
+
     /** How many ask in each of five waves, where a server takes so long for each of them. */
     private static List<Integer> waves(Duration each) throws InterruptedException {
         AtomicLong now = new AtomicLong();
         ClusterLimit limit = new ClusterLimit(now::get);
         List<Integer> sizes = new ArrayList<>();
         while (sizes.size() < 5) {
-            List<ClusterLimit.Permit> wave = new ArrayList<>();
-            while (limit.hasRoom()) {
-                wave.add(limit.acquire());
-            }
+            List<ClusterLimit.Permit> wave = wave(limit);
             now.addAndGet(each.toNanos() * wave.size());
             wave.forEach(ClusterLimit.Permit::close);
             sizes.add(wave.size());
@@ -35,6 +42,17 @@ final class ClusterLimitTest {
     @Test
     void oneThatSlowsDownIsAskedByFewer() throws InterruptedException {
         assertThat(waves(Duration.ofMillis(400))).containsExactly(5, 10, 20, 5, 10);
+    }
+
+    @Test
+    void oneThatHangsIsWaitedForByAFewAndThenByAllTheRest() throws InterruptedException {
+        AtomicLong now = new AtomicLong();
+        ClusterLimit limit = new ClusterLimit(now::get);
+        List<ClusterLimit.Permit> first = wave(limit);
+        now.addAndGet(ClusterLimit.TIMEOUT.toNanos());
+        first.forEach(ClusterLimit.Permit::close);
+        assertThat(first).hasSize(ClusterLimit.FEW);
+        assertThat(wave(limit)).hasSize(MEMBERS);
     }
 
     @Test
