@@ -27,7 +27,7 @@ sub login {
     while (1) {
         my ($said, $status) = output("sh", "-c", "$function\npeer_ssh \"\$1\" \"\$2\" true -oLogLevel=VERBOSE", "sh", $name, $address);
         return section("login $name") if !$status;
-        $said =~ s/^(?:OpenSSH_|Authenticated to |Transferred: |Bytes per second: ).*\n//mg;
+        $said =~ s/^(?:OpenSSH_|Authenticated to |Transferred: |Bytes per second: |Killed by signal ).*\n//mg;
         return section("login $name", $said, $status) if $said !~ /^kex_exchange_identification: /m || time - $begun > 6;
         select undef, undef, undef, 0.3 + rand 1;
     }
