@@ -48,7 +48,8 @@ final class Assessor {
     record Together(List<Finding> findings, Optional<ClusterResult.Count> count, Optional<ApiUse> use) {}
 
     /** What the checks of a node say, in their order. */
-    List<Finding> alone(Visited node, Reading<Source> source) {
+    List<Finding> alone(Visited node) {
+        Reading<Source> source = node.source(Memory.NONE);
         List<Finding> found = new ArrayList<>();
         for (Check<?> check : checks) {
             if (check instanceof Check.OfNode<?> ofNode) {
@@ -58,7 +59,8 @@ final class Assessor {
         return List.copyOf(found);
     }
 
-    Together together(Datacenter datacenter, Memory memory) {
+    /** One at a time: a large cluster takes much memory. */
+    synchronized Together together(Datacenter datacenter, Memory memory) {
         List<Visited> members = Visited.machines(datacenter.nodes());
         List<Judge.Read> read = members.stream()
                 .map(member -> new Judge.Read(member.name(), member.source(memory), member.assignment.policy()))

@@ -32,6 +32,12 @@ public final class Scan {
 
     private static final Reading<Source> NOT_KEPT = Reading.unknown("answers are kept for a fix alone");
 
+    /**
+     * Judging gets half of the cores at most. Where that is too little it falls behind the visits, and catches up while the slowest
+     * nodes are waited for.
+     */
+    private static final int JUDGES = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
+
     private final NodeReader reader;
     private final List<Check<?>> checks;
     private final Clock time;
@@ -115,9 +121,8 @@ public final class Scan {
      * @throws InterruptedException when the thread is interrupted; the visits under way are given up
      */
     public Result run(List<Assignment> assignments) throws InterruptedException {
-        // One at a time: a large cluster takes much memory, and long enough for logins to run out that wait for a core.
-        ExecutorService judging = Executors.newSingleThreadExecutor(
-                Thread.ofPlatform().daemon().name("clusters").factory());
+        ExecutorService judging = Executors.newFixedThreadPool(
+                JUDGES, Thread.ofPlatform().daemon().name("judge-", 0).factory());
         try (Spool spool = new Spool()) {
             return new Sweep(assignments, spool, judging).result();
         } finally {
@@ -125,8 +130,8 @@ public final class Scan {
         }
     }
 
-    /** A node with what the checks of a node say. */
-    private record Judged(Visited node, List<Finding> findings) {}
+    /** A node with what the checks of a node will say. */
+    private record Judged(Visited node, Future<List<Finding>> findings) {}
 
     /** One time over all nodes. What can be judged is judged while others are still waited for. */
     private final class Sweep {
@@ -162,8 +167,9 @@ public final class Scan {
 
         private Judged judged(NodeReader.NodeReading reading) {
             Visited node = new Visited(reading, questions(reading.assignment()), spool, interner);
+            Future<List<Finding>> findings = judging.submit(() -> assessor.alone(node));
             Datacenter.among(arrivals.completedBy(node)).forEach(this::assess);
-            return new Judged(node, assessor.alone(node, reading.source()));
+            return new Judged(node, findings);
         }
 
         private void assess(Datacenter datacenter) {
@@ -212,10 +218,11 @@ public final class Scan {
             for (Judged one : all) {
                 Visited node = one.node();
                 Datacenter home = Objects.requireNonNull(homes.get(node));
+                List<Finding> own = SideBySide.outcome(one.findings());
                 // Where there is a cluster, the findings of its checks are the cluster's.
                 nodes.add(node.result(
                         home.cluster().map(Scan::name),
-                        home.cluster().isPresent() ? one.findings() : assessor.merged(one.findings(), together(home))));
+                        home.cluster().isPresent() ? own : assessor.merged(own, together(home))));
                 seen.add(new Seen(node.assignment, isForFix ? node.source(memory(home)) : NOT_KEPT, node.membership));
             }
             return new Result(nodes, clusters, seen, Visited.aliases(visited), uses);

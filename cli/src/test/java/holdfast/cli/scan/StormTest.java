@@ -162,7 +162,7 @@ final class StormTest extends OwnState {
 
     @Test
     void aVisitThatGoesOnWouldBeSeen() throws InterruptedException {
-        List<List<String>> seen = SideBySide.visit(1, List.of("pve1"), (node, progress) -> {
+        List<List<String>> seen = SideBySide.visit(1, List.of("pve1"), (node, ticket) -> {
             try {
                 return visits();
             } catch (IOException e) {
@@ -203,7 +203,7 @@ final class StormTest extends OwnState {
     private static List<String> visits() throws IOException {
         return Leftovers.now().threads().stream()
                 .filter(name -> name.startsWith("node-")
-                        || name.equals("clusters")
+                        || name.startsWith("judge-")
                         || name.startsWith("ssh-")
                         || name.startsWith("practice-"))
                 // It listens as long as its node is there.
