@@ -52,7 +52,8 @@ record NodeAnswers(
             Collection<ProbeCommand> commands,
             Past past,
             DeferredProbes deferred,
-            Consumer<Phase> progress)
+            Consumer<Phase> progress,
+            Runnable scriptArrived)
             throws NodeException {
         try (RootSession session = sessions.open(target, progress)) {
             progress.accept(Phase.PROBE);
@@ -61,7 +62,8 @@ record NodeAnswers(
                     hostKey.map(key -> past.ofMachine(machine(target, key))).orElse(LastVisit.NONE);
             Revisit revisit = new Revisit(commands, last.kept(), sessions.time().instant());
             EarlierAnswers earlier = new EarlierAnswers(last.packed());
-            Readings readings = revisit.complete(deferred.collect(due -> session.collect(due, earlier), revisit.due()));
+            Readings readings = revisit.complete(
+                    deferred.collect(due -> session.collect(due, earlier, scriptArrived), revisit.due()));
             return new NodeAnswers(
                     readings, session.address(), hostKey, revisit.asOf(), revisit.kept(readings), earlier);
         }

@@ -99,21 +99,23 @@ final class NodeReader {
             due.add(new Due(assignment, commands.apply(assignment)));
         }
         return SideBySide.visit(
-                forks, due, (one, place) -> then.apply(readAll(one.assignment(), one.commands(), place)));
+                forks, due, (one, ticket) -> then.apply(readAll(one.assignment(), one.commands(), ticket)));
     }
 
-    private NodeReading readAll(Assignment assignment, List<ProbeCommand> commands, Consumer<Phase> place) {
+    private NodeReading readAll(Assignment assignment, List<ProbeCommand> commands, SideBySide.Ticket ticket) {
         Target target = assignment.target();
         long start = System.nanoTime();
         Reading<NodeAnswers> answers;
         NodeResult.State state = NodeResult.State.OK;
         Optional<NodeResult.Trouble> trouble = Optional.empty();
         boolean loginHung = false;
+        Consumer<Phase> told = phase -> {
+            ticket.reached(phase);
+            progress.reached(target.name(), phase);
+        };
         try {
-            answers = Reading.known(NodeAnswers.read(sessions, target, commands, past, deferred, phase -> {
-                place.accept(phase);
-                progress.reached(target.name(), phase);
-            }));
+            answers = Reading.known(
+                    NodeAnswers.read(sessions, target, commands, past, deferred, told, ticket::scriptArrived));
         } catch (NodeException e) {
             String why = Clean.line(e.why(), 1000);
             answers = new Reading.Unknown<>(why);

@@ -4,7 +4,6 @@ import holdfast.node.Phase;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,6 +15,9 @@ final class Admission {
     /** Whoever has said nothing for so long during the login is waited for, but not counted. */
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
+    /** On a slow line a login stands behind the scripts of those before it: for each it may be silent so much longer. */
+    private static final Duration SCRIPT = Duration.ofMillis(500);
+
     /** So many answers fit into the memory while they are being read. */
     private static final int LIVING = 250;
 
@@ -26,6 +28,12 @@ final class Admission {
 
     /** Whether the last one who asked was kept waiting by the logins alone. */
     private boolean isFull;
+
+    /** When the latest login began that has got in: what was sent before has left the line. */
+    private long drained = Long.MIN_VALUE;
+
+    /** Since when the line has had its present load: only a login that began later shows whether it bears more. */
+    private long loaded = Long.MAX_VALUE;
 
     /** @param most how many nodes may be visited at the same time, at least 1 */
     Admission(int most) {
@@ -39,7 +47,7 @@ final class Admission {
     }
 
     /** One visit, which tells how far it has come. */
-    final class Place implements Consumer<Phase>, AutoCloseable {
+    final class Place implements SideBySide.Ticket, AutoCloseable {
         private Phase phase = Phase.RESOLVE;
         private final long begun = clock.getAsLong();
 
@@ -47,14 +55,15 @@ final class Admission {
         private long heard = Long.MAX_VALUE;
 
         private boolean hasWaited;
+        private boolean hasScript;
 
         private Place() {}
 
         @Override
-        public void accept(Phase reached) {
+        public void reached(Phase reached) {
             synchronized (Admission.this) {
                 if (isLogin() && reached.compareTo(Phase.BECOME) >= 0 && !hasWaited) {
-                    pace.learn(clock.getAsLong() - begun, isFull);
+                    loggedIn();
                 }
                 boolean makesRoom = isLogin() && (reached == Phase.WAIT || reached.compareTo(Phase.BECOME) >= 0);
                 hasWaited |= reached == Phase.WAIT;
@@ -63,6 +72,13 @@ final class Admission {
                 if (makesRoom) {
                     Admission.this.notifyAll();
                 }
+            }
+        }
+
+        @Override
+        public void scriptArrived() {
+            synchronized (Admission.this) {
+                hasScript = true;
             }
         }
 
@@ -78,9 +94,23 @@ final class Admission {
             return phase.compareTo(Phase.BECOME) < 0;
         }
 
-        private boolean counts() {
+        private void loggedIn() {
+            long now = clock.getAsLong();
+            int before = pace.limit();
+            pace.learn(now - begun, isFull && begun >= loaded);
+            loaded = pace.limit() > before ? now : Math.min(loaded, now);
+            drained = Math.max(drained, begun);
+        }
+
+        private boolean mayBeSending() {
+            return !isLogin() && !hasScript && !hasWaited && heard > drained;
+        }
+
+        /** @param scripts how many may be on their way */
+        private boolean counts(int scripts) {
+            long patience = SILENCE.toNanos() + (heard < drained ? 0 : scripts * SCRIPT.toNanos());
             return phase != Phase.WAIT
-                    && !(isLogin() && heard != Long.MAX_VALUE && clock.getAsLong() - heard >= SILENCE.toNanos());
+                    && !(isLogin() && heard != Long.MAX_VALUE && clock.getAsLong() - heard >= patience);
         }
     }
 
@@ -96,10 +126,11 @@ final class Admission {
     }
 
     synchronized boolean hasRoom() {
+        int scripts = (int) places.stream().filter(Place::mayBeSending).count();
         int living = 0;
         int logins = 0;
         for (Place place : places) {
-            if (place.counts()) {
+            if (place.counts(scripts)) {
                 living++;
                 logins += place.isLogin() ? 1 : 0;
             }

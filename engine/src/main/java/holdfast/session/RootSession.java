@@ -118,7 +118,13 @@ public final class RootSession implements AutoCloseable {
                 main
                 """.formatted(nonce, body);
         Execution execution = execute(
-                nonce, Encoding.PLAIN, List.of(Encoding.PLAIN.encode(script)), new byte[0], limit, outputLimit + 4096);
+                nonce,
+                Encoding.PLAIN,
+                List.of(Encoding.PLAIN.encode(script)),
+                new byte[0],
+                () -> {},
+                limit,
+                outputLimit + 4096);
         String text = new String(execution.stdout(), ISO_8859_1);
         int hello = text.indexOf(nonce + " hello ");
         if (hello < 0) {
@@ -151,19 +157,24 @@ public final class RootSession implements AutoCloseable {
 
     /** Runs probes' commands side by side, as one script that changes nothing. */
     public Readings collect(Collection<ProbeCommand> commands) throws NodeException {
-        return collect(commands, EarlierAnswers.NONE);
+        return collect(commands, EarlierAnswers.NONE, () -> {});
     }
 
-    /** The same on a machine that has answered before: all commands run, and what prints the same is not sent again. */
-    public Readings collect(Collection<ProbeCommand> commands, EarlierAnswers earlier) throws NodeException {
+    /**
+     * The same on a machine that has answered before: all commands run, and what prints the same is not sent again.
+     *
+     * @param arrived is run when the script has begun there
+     */
+    public Readings collect(Collection<ProbeCommand> commands, EarlierAnswers earlier, Runnable arrived)
+            throws NodeException {
         CollectScript script = CollectScript.of(commands, earlier.digests(commands));
         Encoding encoding = target.local() ? Encoding.PLAIN : Encoding.quickest(script.length());
         Instant before = time.instant();
         long start = System.nanoTime();
-        Execution execution = execute(script, encoding);
+        Execution execution = execute(script, encoding, arrived);
         if (encoding != Encoding.PLAIN && execution.exit().orElse(0) == Encoding.NOT_DECODED) {
             // The node has no gzip, or something on the way takes all input for text.
-            execution = execute(script, Encoding.PLAIN);
+            execution = execute(script, Encoding.PLAIN, arrived);
         }
         Frames frames = Frames.parse(script, execution.stdout(), earlier.outputs(commands));
         if (frames.uid().isEmpty()) {
@@ -209,18 +220,25 @@ public final class RootSession implements AutoCloseable {
         connection.close();
     }
 
-    private Execution execute(CollectScript script, Encoding encoding) throws NodeException {
+    private Execution execute(CollectScript script, Encoding encoding, Runnable arrived) throws NodeException {
         return execute(
                 script.nonce(),
                 encoding,
                 script.parts(encoding),
                 script.marker(),
+                arrived,
                 script.limit(),
                 script.outputLimit());
     }
 
     private Execution execute(
-            String nonce, Encoding encoding, List<byte[]> script, byte[] marker, Duration limit, long outputLimit)
+            String nonce,
+            Encoding encoding,
+            List<byte[]> script,
+            byte[] marker,
+            Runnable onMarker,
+            Duration limit,
+            long outputLimit)
             throws NodeException {
         String password = become == Become.SUDO_WITH_PASSWORD && sudoPassword.isPresent()
                 ? sudoPassword.get().reveal() + "\n"
@@ -232,6 +250,7 @@ public final class RootSession implements AutoCloseable {
                 become.commandLine(nonce, limit.toSeconds() + 10, encoding),
                 input,
                 marker,
+                onMarker,
                 outputLimit,
                 limit.plus(GRACE)));
     }

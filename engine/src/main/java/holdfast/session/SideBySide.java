@@ -12,7 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The same work on many nodes at the same time. */
@@ -59,8 +58,15 @@ public final class SideBySide {
      */
     public interface Visit<T, R> {
 
-        /** @param progress has to be told each phase: others are let in by it */
-        R to(T node, Consumer<Phase> progress) throws InterruptedException;
+        R to(T node, Ticket ticket) throws InterruptedException;
+    }
+
+    /** Has to be told how far a visit has come: others are let in by it. */
+    public interface Ticket {
+        void reached(Phase phase);
+
+        /** The script has left the line. */
+        void scriptArrived();
     }
 
     /**

@@ -32,7 +32,7 @@ final class AdmissionTest {
         Admission admission = new Admission(3, now::get);
         List<Admission.Place> places = fill(admission);
         assertThat(places).hasSize(3);
-        places.forEach(place -> place.accept(Phase.PROBE));
+        places.forEach(place -> place.reached(Phase.PROBE));
         assertThat(admission.hasRoom()).as("they are still being read").isFalse();
         places.get(0).close();
         assertThat(admission.hasRoom()).isTrue();
@@ -43,7 +43,7 @@ final class AdmissionTest {
         Admission admission = new Admission(1000, now::get);
         List<Admission.Place> places = fill(admission);
         assertThat(places).hasSizeBetween(8, 100);
-        places.get(0).accept(Phase.PROBE);
+        places.get(0).reached(Phase.PROBE);
         assertThat(admission.hasRoom()).isTrue();
     }
 
@@ -52,22 +52,68 @@ final class AdmissionTest {
         Admission admission = new Admission(1000, now::get);
         List<Admission.Place> places = fill(admission);
         int logins = places.size();
-        places.get(0).accept(Phase.WAIT);
+        places.get(0).reached(Phase.WAIT);
         assertThat(fill(admission)).hasSize(1);
-        places.forEach(place -> place.accept(Phase.CONNECT));
+        places.forEach(place -> place.reached(Phase.CONNECT));
         pass(Duration.ofSeconds(3));
         List<Admission.Place> more = fill(admission);
         assertThat(more).as("all that were told to connect are silent").hasSize(logins - 1);
         more.get(0).close();
-        places.get(0).accept(Phase.HOST_KEY);
+        places.get(0).reached(Phase.HOST_KEY);
         assertThat(admission.hasRoom()).as("one has come back to life").isFalse();
+    }
+
+    /** As many as may begin their login do, and are in a moment later. */
+    private List<Admission.Place> loggedIn(Admission admission) throws InterruptedException {
+        List<Admission.Place> places = fill(admission);
+        pass(Duration.ofMillis(200));
+        places.forEach(place -> place.reached(Phase.PROBE));
+        return places;
+    }
+
+    @Test
+    void moreLogInOnlyAfterLoginsWereQuickBesideTheScriptsOfAsMany() throws Exception {
+        Admission admission = new Admission(1000, now::get);
+        for (int expected : List.of(32, 32, 48, 72)) {
+            assertThat(loggedIn(admission)).hasSize(expected);
+        }
+    }
+
+    @Test
+    void loginsBehindOthersScriptsAreNotTakenForDeadUntilThoseAreThrough() throws Exception {
+        Admission admission = new Admission(1000, now::get);
+        List<Admission.Place> sending = loggedIn(admission);
+        fill(admission).forEach(place -> place.reached(Phase.CONNECT));
+        pass(Duration.ofSeconds(3));
+        assertThat(admission.hasRoom()).isFalse();
+        sending.subList(1, 32).forEach(Admission.Place::close);
+        assertThat(fill(admission)).as("one slow node is left").hasSize(32);
+    }
+
+    @Test
+    void nodesThatThinkLongAboutTheirScriptsExcuseNobody() throws Exception {
+        Admission admission = new Admission(1000, now::get);
+        loggedIn(admission).forEach(Admission.Place::scriptArrived);
+        fill(admission).forEach(place -> place.reached(Phase.CONNECT));
+        pass(Duration.ofSeconds(2));
+        assertThat(fill(admission)).hasSize(32);
+    }
+
+    @Test
+    void whoIsSilentWhileALaterOneGetsInIsDead() throws Exception {
+        Admission admission = new Admission(1000, now::get);
+        admission.enter().reached(Phase.CONNECT);
+        pass(Duration.ofMillis(1));
+        assertThat(loggedIn(admission)).hasSize(31);
+        pass(Duration.ofSeconds(2));
+        assertThat(fill(admission)).hasSize(32);
     }
 
     @Test
     void whoAllowsOneHasOne() throws Exception {
         Admission admission = new Admission(1, now::get);
         Admission.Place place = admission.enter();
-        place.accept(Phase.CONNECT);
+        place.reached(Phase.CONNECT);
         pass(Duration.ofSeconds(60));
         assertThat(admission.hasRoom()).isFalse();
         place.close();
@@ -88,7 +134,7 @@ final class AdmissionTest {
         int all = 0;
         for (int i = 0; i < 100; i++) {
             List<Admission.Place> places = fill(admission);
-            places.forEach(place -> place.accept(Phase.CONNECT));
+            places.forEach(place -> place.reached(Phase.CONNECT));
             all += places.size();
             pass(Duration.ofSeconds(3));
         }
@@ -133,11 +179,11 @@ final class AdmissionTest {
         AtomicInteger running = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         List<Integer> nodes = IntStream.range(0, 1000).boxed().toList();
-        List<Integer> results = SideBySide.visit(40, nodes, (node, progress) -> {
+        List<Integer> results = SideBySide.visit(40, nodes, (node, ticket) -> {
             most.accumulateAndGet(running.incrementAndGet(), Math::max);
-            progress.accept(Phase.CONNECT);
+            ticket.reached(Phase.CONNECT);
             Thread.sleep(1);
-            progress.accept(Phase.PROBE);
+            ticket.reached(Phase.PROBE);
             Thread.sleep(2);
             running.decrementAndGet();
             return -node;

@@ -22,9 +22,9 @@ final class SideBySideTest {
         public static void main(String[] args) throws InterruptedException {
             List<Integer> nodes = IntStream.range(0, 200).boxed().toList();
             CountDownLatch all = new CountDownLatch(nodes.size());
-            List<Boolean> together = SideBySide.visit(1000, nodes, (node, progress) -> {
+            List<Boolean> together = SideBySide.visit(1000, nodes, (node, ticket) -> {
                 try (SocketChannel socket = SocketChannel.open()) {
-                    progress.accept(Phase.PROBE);
+                    ticket.reached(Phase.PROBE);
                     all.countDown();
                     return all.await(Long.parseLong(args[0]), TimeUnit.MILLISECONDS) && socket.isOpen();
                 } catch (IOException e) {

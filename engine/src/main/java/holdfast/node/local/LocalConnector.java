@@ -52,8 +52,15 @@ public final class LocalConnector implements Connector {
             }
             CountDownLatch over = new CountDownLatch(1);
             CountDownLatch drained = new CountDownLatch(2);
-            Drain out = new Drain(process.getInputStream(), command.outputLimit(), command.marker(), over, drained);
-            Drain err = new Drain(process.getErrorStream(), ERROR_LIMIT, new byte[0], new CountDownLatch(1), drained);
+            Drain out = new Drain(
+                    process.getInputStream(),
+                    command.outputLimit(),
+                    command.marker(),
+                    command.onMarker(),
+                    over,
+                    drained);
+            Drain err = new Drain(
+                    process.getErrorStream(), ERROR_LIMIT, new byte[0], () -> {}, new CountDownLatch(1), drained);
             AtomicLong sentAt = new AtomicLong();
             Thread.ofPlatform().daemon().name("local-out").start(out);
             Thread.ofPlatform().daemon().name("local-err").start(err);
@@ -147,15 +154,17 @@ public final class LocalConnector implements Connector {
         private final InputStream in;
         private final long limit;
         private final byte[] marker;
+        private final Runnable onMarker;
         private final CountDownLatch over;
         private final CountDownLatch done;
         private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
         private OptionalLong markerAt = OptionalLong.empty();
 
-        Drain(InputStream in, long limit, byte[] marker, CountDownLatch over, CountDownLatch done) {
+        Drain(InputStream in, long limit, byte[] marker, Runnable onMarker, CountDownLatch over, CountDownLatch done) {
             this.in = in;
             this.limit = limit;
             this.marker = marker;
+            this.onMarker = onMarker;
             this.over = over;
             this.done = done;
         }
@@ -183,6 +192,7 @@ public final class LocalConnector implements Connector {
             }
             if (marker.length > 0 && markerAt.isEmpty() && contains(kept.toByteArray(), from)) {
                 markerAt = OptionalLong.of(System.nanoTime());
+                onMarker.run();
             }
         }
 

@@ -10,16 +10,18 @@ final class Collector extends OutputStream {
     private final long limit;
     private final byte[] marker;
     private final int[] fallback;
+    private final Runnable onMarker;
     private final Runnable whenOver;
     private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
     private int matched;
     private boolean over;
     private OptionalLong markerAt = OptionalLong.empty();
 
-    Collector(long limit, byte[] marker, Runnable whenOver) {
+    Collector(long limit, byte[] marker, Runnable onMarker, Runnable whenOver) {
         this.limit = limit;
         this.marker = marker.clone();
         this.fallback = fallback(marker);
+        this.onMarker = onMarker;
         this.whenOver = whenOver;
     }
 
@@ -66,6 +68,7 @@ final class Collector extends OutputStream {
             }
             if (marker[matched] == bytes[i] && ++matched == marker.length) {
                 markerAt = OptionalLong.of(System.nanoTime());
+                onMarker.run();
                 return;
             }
         }

@@ -60,11 +60,13 @@ class OpenSshTest {
     void aKnownHostWithAKeyRunsACommand() throws Exception {
         try (SshConnector connector = SshConnector.of(ssh.options())) {
             List<Phase> phases = new ArrayList<>();
+            AtomicInteger sights = new AtomicInteger();
             try (Connection connection = connector.open(ssh.target(), phases::add)) {
                 Execution execution = connection.execute(new Command(
                         "/bin/sh -c 'cat; echo err >&2; exit 3'",
-                        "hello MARK world".getBytes(StandardCharsets.UTF_8),
+                        List.of("hello MARK world".getBytes(StandardCharsets.UTF_8)),
                         "MARK".getBytes(StandardCharsets.UTF_8),
+                        sights::incrementAndGet,
                         1000,
                         Duration.ofSeconds(10)));
                 assertThat(execution.ended()).isNull();
@@ -73,6 +75,7 @@ class OpenSshTest {
                 assertThat(execution.stderr()).asString().isEqualTo("err\n");
                 assertThat(execution.truncated()).isFalse();
                 assertThat(execution.markerAtNanos()).isPresent();
+                assertThat(sights).hasValue(1);
                 assertThat(connection.address()).isEqualTo("127.0.0.1:" + ssh.port);
                 assertThat(connection.user()).isEqualTo(ssh.user);
             }
