@@ -363,16 +363,33 @@ public final class FarNodes {
             void run() throws IOException;
         }
 
+        /** One direction of the line that all connections share. */
+        private static final class Line {
+            private static final int MBITS = Integer.getInteger("mbits", 0);
+            private long free = System.nanoTime();
+
+            /** When so many more bytes are through. */
+            long carry(int bytes) {
+                free = Math.max(free, System.nanoTime()) + (MBITS == 0 ? 0 : bytes * 8000L / MBITS);
+                return free;
+            }
+        }
+
+        private final Line toNodes = new Line();
+        private final Line fromNodes = new Line();
+
         /** One direction of a connection. */
         private static final class Pipe {
             final SocketChannel from;
             final SocketChannel to;
+            final Line line;
             final Queue<ByteBuffer> waiting = new ArrayDeque<>();
             boolean over;
 
-            Pipe(SocketChannel from, SocketChannel to) {
+            Pipe(SocketChannel from, SocketChannel to, Line line) {
                 this.from = from;
                 this.to = to;
+                this.line = line;
             }
         }
 
@@ -422,8 +439,8 @@ public final class FarNodes {
             }
         }
 
-        private void later(long nanos, Step step) {
-            due.add(new Due(System.nanoTime() + nanos, number++, step));
+        private void at(long nanos, Step step) {
+            due.add(new Due(nanos, number++, step));
         }
 
         private void accept(ServerSocketChannel door, Node node) throws IOException {
@@ -436,11 +453,11 @@ public final class FarNodes {
                 return;
             }
             // The connection itself takes a way there and back.
-            later(2 * WAY, () -> {
+            at(System.nanoTime() + 2 * WAY, () -> {
                 SocketChannel server = SocketChannel.open(new InetSocketAddress(byAddress ? node.address() : "127.0.0.1", port));
                 visited.put(((InetSocketAddress) server.getLocalAddress()).getPort(), node);
-                out.put(server, new Pipe(client, server));
-                out.put(client, new Pipe(server, client));
+                out.put(server, new Pipe(client, server, toNodes));
+                out.put(client, new Pipe(server, client, fromNodes));
                 for (SocketChannel end : List.of(client, server)) {
                     end.configureBlocking(false);
                     end.setOption(java.net.StandardSocketOptions.TCP_NODELAY, true);
@@ -464,13 +481,13 @@ public final class FarNodes {
             }
             if (length < 0) {
                 from.keyFor(selector).interestOpsAnd(~SelectionKey.OP_READ);
-                later(WAY, () -> {
+                at(pipe.line.carry(0) + WAY, () -> {
                     pipe.over = true;
                     write(pipe);
                 });
             } else if (length > 0) {
                 ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(buffer.array(), length));
-                later(WAY, () -> {
+                at(pipe.line.carry(length) + WAY, () -> {
                     pipe.waiting.add(bytes);
                     write(pipe);
                 });
