@@ -122,17 +122,25 @@ public final class LiveProgress implements Progress, Watcher, AutoCloseable {
         if (held) {
             return;
         }
-        String line = fixing.isEmpty() ? line(steps, total, System.nanoTime()) : line(fixing, System.nanoTime());
+        String line = line();
         int room = terminal.columns() - 1;
         terminal.err().print("\r\033[K" + (line.length() > room ? line.substring(0, room) : line));
         terminal.err().flush();
         drawn = true;
     }
 
+    synchronized String line() {
+        return fixing.isEmpty() ? line(steps, total, System.nanoTime()) : line(fixing, System.nanoTime());
+    }
+
     private static String line(Map<String, Step> steps, int total, long now) {
         Map<Phase, Long> counts = new EnumMap<>(steps.values().stream()
                 .collect(Collectors.groupingBy(Step::phase, () -> new EnumMap<>(Phase.class), Collectors.counting())));
         long done = counts.getOrDefault(Phase.DONE, 0L);
+        if (done == total) {
+            // On few cores a fleet's verdicts come long after its answers.
+            return "%d/%d nodes  evaluating".formatted(done, total);
+        }
         String phases = counts.entrySet().stream()
                 .filter(entry -> entry.getKey() != Phase.DONE && entry.getKey() != Phase.WAIT)
                 .map(entry -> entry.getKey().label() + " " + entry.getValue())
