@@ -130,11 +130,12 @@ final class Applier {
         TargetPlan plan = attempt.plan;
         String why = null;
         RootSession session = null;
+        Set<Phase> phases = ConcurrentHashMap.newKeySet();
+        BooleanSupplier waitedInVain = () -> phases.contains(Phase.WAIT) && isStopped.getAsBoolean();
         try {
             attempt.step("log in");
-            Set<Phase> phases = ConcurrentHashMap.newKeySet();
             session = sessions.open(attempt.target, phases::add);
-            if (phases.contains(Phase.WAIT) && isStopped.getAsBoolean()) {
+            if (waitedInVain.getAsBoolean()) {
                 return notTouched(plan);
             }
             gate(attempt, session);
@@ -150,6 +151,9 @@ final class Applier {
             }
             why = e.certain ? "%s: %s".formatted(attempt.step, e.why()) : attempt.reason(e.why());
         } catch (NodeException e) {
+            if (session == null && waitedInVain.getAsBoolean()) {
+                return notTouched(plan);
+            }
             if (!attempt.begun) {
                 return new Outcome(plan, State.REFUSED, "%s: %s".formatted(attempt.step, Clean.line(e.why(), 900)));
             }
