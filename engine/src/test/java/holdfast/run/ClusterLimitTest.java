@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 final class ClusterLimitTest {
@@ -22,12 +23,16 @@ final class ClusterLimitTest {
 
     /** How many ask in each of five waves, where a server takes so long for each of them. */
     private static List<Integer> waves(Duration each) throws InterruptedException {
+        return waves(each::multipliedBy);
+    }
+
+    private static List<Integer> waves(IntFunction<Duration> answered) throws InterruptedException {
         AtomicLong now = new AtomicLong();
         ClusterLimit limit = new ClusterLimit(now::get);
         List<Integer> sizes = new ArrayList<>();
         while (sizes.size() < 5) {
             List<ClusterLimit.Permit> wave = wave(limit);
-            now.addAndGet(each.toNanos() * wave.size());
+            now.addAndGet(answered.apply(wave.size()).toNanos());
             wave.forEach(ClusterLimit.Permit::close);
             sizes.add(wave.size());
         }
@@ -53,6 +58,12 @@ final class ClusterLimitTest {
         first.forEach(ClusterLimit.Permit::close);
         assertThat(first).hasSize(ClusterLimit.FEW);
         assertThat(wave(limit)).hasSize(MEMBERS);
+    }
+
+    @Test
+    void oneThatGivesUpUnderManyIsNotTakenForHung() throws InterruptedException {
+        assertThat(waves(waiting -> waiting > 5 ? ClusterLimit.TIMEOUT : Duration.ZERO))
+                .containsExactly(5, 10, 5, 10, 5);
     }
 
     @Test
