@@ -66,6 +66,7 @@ jobs:
           merge-multiple: true
       - run: holdfast report merge shard-*.json -o fleet.html
       - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
         with:
           name: fleet
           path: fleet.html

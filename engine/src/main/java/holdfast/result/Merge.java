@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * The shards of a run, put together.
  *
  * @param run the whole run: each node once, in the order of names
- * @param split the clusters whose members were asked in different shards
+ * @param split the clusters of which something is unknown, and whose members were asked in different shards
  */
 public record Merge(Run run, List<String> split) {
 
@@ -78,7 +78,10 @@ public record Merge(Run run, List<String> split) {
                 discovery(run, inOrder).withWaivers(waivers(run, inOrder, checks)),
                 clusters.values().stream()
                         .filter(several -> several.size() > 1)
-                        .map(several -> several.getFirst().name())
+                        .map(several -> cluster(several, checks))
+                        .filter(cluster -> cluster.findings().stream()
+                                .anyMatch(finding -> finding.status() == Finding.Status.UNKNOWN))
+                        .map(ClusterResult::name)
                         .toList());
     }
 

@@ -64,8 +64,9 @@ final class MergeTest {
     private static Finding merged(Finding one, Finding other) {
         Merge merge = Merge.of(
                 List.of(part(1, 2, 2, "p", List.of("pve1"), one), part(2, 2, 2, "p", List.of("pve2"), other)), CHECKS);
-        assertThat(merge.split()).containsExactly("lab");
         ClusterResult cluster = merge.run().clusters().getFirst();
+        boolean isUnknown = cluster.findings().getFirst().status() == Finding.Status.UNKNOWN;
+        assertThat(merge.split()).isEqualTo(isUnknown ? List.of("lab") : List.of());
         assertThat(merge.run().clusters()).hasSize(1);
         assertThat(cluster.members()).containsExactly("pve1", "pve2");
         return cluster.findings().getFirst();

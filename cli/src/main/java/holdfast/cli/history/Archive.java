@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -134,7 +135,7 @@ public final class Archive implements AutoCloseable {
         return store.orElseThrow(() -> new UsageError("there is no store"));
     }
 
-    /** Whether a run that somebody relies on finding here could not be stored, or lacks what its shards should have asked. */
+    /** Whether a run that somebody relies on finding here could not be stored, or lacks what its shards should have told. */
     public boolean broken() {
         return incomplete || (counted && broken);
     }
@@ -373,15 +374,20 @@ public final class Archive implements AutoCloseable {
     }
 
     private static String left(Unfinished before) {
-        return "what %s %s of %d found is in no run of the history: the others of the shards that began on %s%s have not been there, or could not be stored"
+        Round round = before.round();
+        List<Integer> missing = IntStream.rangeClosed(1, round.shards())
+                .filter(number -> !before.present().contains(number))
+                .boxed()
+                .toList();
+        return "the %d shards that began on %s%s are in no run of the history: %s"
                 .formatted(
-                        before.present().size() == 1 ? "shard" : "shards",
-                        ranges(before.present()),
-                        before.round().shards(),
-                        before.began().truncatedTo(ChronoUnit.MINUTES),
-                        before.round().name().isEmpty()
-                                ? ""
-                                : " as --round " + before.round().name());
+                        round.shards(),
+                        before.began().truncatedTo(ChronoUnit.SECONDS),
+                        round.name().isEmpty() ? "" : " with --round " + Clean.line(round.name(), 100),
+                        missing.isEmpty()
+                                ? "they could not be put together"
+                                : "%s %s never ended, or could not be stored"
+                                        .formatted(missing.size() == 1 ? "shard" : "shards", ranges(missing)));
     }
 
     /**
@@ -436,7 +442,9 @@ public final class Archive implements AutoCloseable {
                             run.nodes().size(),
                             run.nodes().size() == 1 ? "node" : "nodes"));
             if (!split.isEmpty()) {
-                notices.accept(apart(split));
+                // Each part may have passed: no other shard's exit code tells it.
+                incomplete = true;
+                notices.trouble(apart(split));
             }
             joined.get().trouble().ifPresent(trouble -> {
                 broken = true;
@@ -468,7 +476,7 @@ public final class Archive implements AutoCloseable {
     /** What is said of clusters that nobody knew when the hosts were divided. */
     public static String apart(List<String> clusters) {
         return ("the members of %s%s were asked in different shards, so some of what they say together is unknown: "
-                        + "a group of its own in the inventory, or an earlier run in the --store of all shards, keeps a cluster together")
+                        + "a group of its own in the inventory, or an earlier run of the same hosts and checks in the --store of all shards, keeps a cluster together")
                 .formatted(
                         String.join(", ", clusters.stream().limit(5).toList()),
                         clusters.size() > 5 ? " and %d more clusters".formatted(clusters.size() - 5) : "");

@@ -40,7 +40,8 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {
             "0:shown",
             "1:the report could not be written",
-            "2:a mistake, or they are not the parts of one run, each once"
+            "2:a mistake, or they are not the parts of one run, each once",
+            "3:shown, but something is unknown of a cluster whose members were in different shards"
         },
         footer = {
             "",
@@ -102,15 +103,17 @@ final class ReportMergeCommand implements Callable<Integer> {
             throw new UsageError("these reports do not make one run: " + why);
         });
         Merge merge = Merge.of(List.copyOf(parts.values()), ShardOptions.checks());
+        int shown = 0;
         if (!merge.split().isEmpty()) {
-            new Notices(terminal, view.quiet).accept(Archive.apart(merge.split()));
+            new Notices(terminal, view.quiet).trouble(Archive.apart(merge.split()));
+            shown = 3;
         }
         Optional<ReportFormat> made = ReportFormat.of(format);
         if (made.isEmpty()) {
             new ConsoleView(screen, verbose, all, Typed.NOTHING).show(merge.run());
-            return 0;
+            return shown;
         }
         Reported reported = heading.on(Archive.reported(merge.run(), made.get()));
-        return result.put(screen, file, made.get().render(reported)) ? 0 : 1;
+        return result.put(screen, file, made.get().render(reported)) ? shown : 1;
     }
 }

@@ -161,6 +161,7 @@ final class ShardsTest {
         assertThat(last().path("summary").path("unknown").asInt()).isPositive();
         Invocation merged = Invocation.of("report", "merge", report("1/2"), report("2/2"), "--format", "json");
         assertThat(merged.err()).contains("were asked in different shards");
+        assertThat(merged.code()).isEqualTo(3);
         assertThat(merged.json()).isEqualTo(last());
 
         Set<String> asked = new TreeSet<>();
@@ -181,6 +182,36 @@ final class ShardsTest {
         assertThat(runs()).isEqualTo(2);
     }
 
+    @Test
+    void whatPassesInEachPartOfAClusterIsNotAllWell() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+            assertThat(codes(cluster, "cluster.partition")).containsExactly(0, 3);
+            assertThat(codes(cluster, "cluster.partition"))
+                    .as("the cluster is known now")
+                    .containsExactly(0, 0);
+            assertThat(codes(cluster, "sshd.root-login"))
+                    .as("nothing is asked of the cluster")
+                    .containsExactly(0, 0);
+        }
+    }
+
+    private static List<Integer> codes(PracticeCluster cluster, String check) throws IOException {
+        Path ungrouped = Files.writeString(cluster.directory().resolve("ungrouped"), "pve1\npve2\npve3\n");
+        return Stream.of("1/2", "2/2")
+                .map(shard -> Invocation.of(
+                                "scan",
+                                "-i",
+                                ungrouped.toString(),
+                                "-F",
+                                cluster.sshConfig().toString(),
+                                "--checks",
+                                check,
+                                "--shard",
+                                shard)
+                        .code())
+                .toList();
+    }
+
     private String report(String shard) {
         return directory.resolve("shard-" + shard.charAt(0) + ".json").toString();
     }
@@ -190,7 +221,7 @@ final class ShardsTest {
         Path inventory = Files.writeString(directory.resolve("few.ini"), "127.1.1.1\n");
         scan(inventory, "--shard", "1/2", "--round", "a");
         Invocation next = scan(inventory, "--shard", "1/2", "--round", "b", "--quiet");
-        assertThat(next.err()).contains("what shard 1 of 2 found is in no run", "--round a");
+        assertThat(next.err()).contains("are in no run", "shard 2 never ended", "--round a");
         assertThat(next.code()).isLessThan(2);
 
         List<String> more = RecordedNodes.addresses(12);
