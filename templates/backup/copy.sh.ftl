@@ -96,7 +96,7 @@ said=$(there 60 true 2>&1 </dev/null) || fail "$to cannot be used: $(reason $? "
 
 bounded test -L /etc/pve/local || fail '/etc/pve is not mounted, or does not answer: systemctl status pve-cluster'
 [ -s "$database" ] || fail "$database is not there"
-kib=$(bounded du -skcx --apparent-size --exclude=/etc/.git /etc "$database" | tail -n 1 | cut -f 1)
+kib=$(bounded du -skcx --apparent-size --exclude=/etc/.git /etc "$database" "$database-wal" | tail -n 1 | cut -f 1)
 need=$((kib * 3 + 16384))
 left() { df -Pk "$1" | awk 'NR == 2 { print $4 }'; }
 rm -rf "$state/work"
@@ -117,12 +117,20 @@ SELECT writefile('pve/' || path, data, 33152, mtime) FROM entry WHERE type = 8"
 # Root's own settings of sqlite3 would change what it prints.
 sql() { sqlite3 -batch -init /dev/null "$@"; }
 
-# A copy of the database alone would miss what SQLite still keeps beside it.
+# SQLite must never open the live database, not even read-only. pmxcfs holds no lock on it, so SQLite would delete or rewrite
+# the write-ahead log of the running pmxcfs. Copy the database, then the log, and open only the copies. The two fit together
+# unless the log was reset in between, which changes its header (sqlite.org/fileformat.html, "WAL Reset").
+log_header() { bounded od -An -tx1 -N32 "$database-wal"; }
 copied() {
     rm -rf config.db* pve
+    if ls -l "/proc/$(cat /run/pve-cluster.pid)/fd" | grep -q 'config\.db-\(wal\|shm\) (deleted)$'; then
+        fail 'pmxcfs writes to a deleted write-ahead log, so a backup would lack recent changes: see the check backup.pmxcfs-log'
+    fi
     # What is written at this moment may be in one and not in the other.
     touch -d '10 seconds ago' before
-    said=$(timeout -k 5 120 sqlite3 -batch -init /dev/null "$database" '.timeout 10000' '.backup config.db' 2>&1) || { why="$database cannot be copied: $(reason $? "$said")"; return 1; }
+    header=$(log_header 2>&1) || { why="$database-wal cannot be read: $(reason $? "$header")"; return 1; }
+    said=$(timeout -k 5 120 cp "$database" "$database-wal" . 2>&1) || { why="$database cannot be copied: $(reason $? "$said")"; return 1; }
+    [ "$header" = "$(log_header)" ] || { why="$database was rewritten while it was being copied"; return 1; }
     said=$(sql config.db 'PRAGMA journal_mode = DELETE' 'PRAGMA integrity_check' 2>&1 | tr '\n' ' ')
     [ "$said" = 'delete ok ' ] || { why="$database is damaged: $(reason 1 "$said")"; return 1; }
     said=$(sql config.db "$files" 2>&1) || { why="the files cannot be taken out of the copy of $database: $(reason $? "$said")"; return 1; }

@@ -38,6 +38,8 @@ import holdfast.checks.access.UnusedUsers;
 import holdfast.checks.access.Webauthn;
 import holdfast.checks.backup.ClusterConfig;
 import holdfast.checks.backup.Guests;
+import holdfast.checks.backup.PmxcfsLog;
+import holdfast.checks.backup.Script;
 import holdfast.checks.certificate.Expiry;
 import holdfast.checks.certificate.Names;
 import holdfast.checks.certificate.Renewal;
@@ -114,6 +116,8 @@ public final class Catalogue {
             new ClusterConfig(),
             new holdfast.checks.backup.Encryption(),
             new Guests(),
+            new PmxcfsLog(),
+            new Script(),
             new Expiry(),
             new Names(),
             new Renewal(),

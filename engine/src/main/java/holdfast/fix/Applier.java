@@ -523,7 +523,7 @@ final class Applier {
         for (int i = 0; i < attempt.plan.files().size(); i++) {
             PlannedFile file = attempt.plan.files().get(i);
             Optional<String> now = NodeScript.value(status.output(), "file " + NodeScript.number(i));
-            if (now.isPresent() && !now.get().equals(file.beforeDigest())) {
+            if (file.restorable() && now.isPresent() && !now.get().equals(file.beforeDigest())) {
                 return Optional.empty();
             }
         }

@@ -3,6 +3,7 @@ package holdfast.fix;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.change.Change;
+import holdfast.change.WithdrawnContent;
 import holdfast.probe.ScriptFile;
 import holdfast.text.Shell;
 import java.security.SecureRandom;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Builds the scripts that change a node from the calls of {@code steps.sh}; values are quoted, texts sent whole. */
 final class NodeScript {
@@ -20,7 +22,13 @@ final class NodeScript {
     static final String BASE = "/var/lib/holdfast";
 
     private static final String STEPS = ScriptFile.beside(NodeScript.class, "steps.sh");
-    private static final String ROLLBACK = ScriptFile.beside(NodeScript.class, "rollback.sh");
+    private static final String ROLLBACK = ScriptFile.beside(NodeScript.class, "rollback.sh")
+            .replace(
+                    "\nwithdrawn_markers=\n",
+                    "\nwithdrawn_markers=%s\n"
+                            .formatted(Shell.quote(WithdrawnContent.ALL.stream()
+                                    .map(WithdrawnContent::marker)
+                                    .collect(Collectors.joining("\n")))));
     private static final String RELOAD = ScriptFile.beside(NodeScript.class, "reload.sh");
 
     /** The services that execute themselves anew when they are reloaded (PVE/Daemon.pm). */

@@ -2,6 +2,7 @@ package holdfast.fix;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
+import holdfast.change.WithdrawnContent;
 import holdfast.text.Digests;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +54,11 @@ public record PlannedFile(
     /** Whether there is anything to write. */
     public boolean changes() {
         return writtenFirst() || live();
+    }
+
+    /** Whether a rollback restores it: withdrawn content stays replaced. */
+    boolean restorable() {
+        return WithdrawnContent.in(before).isEmpty();
     }
 
     /** The lock directory of Proxmox's own writers for it (pve-cluster, cfs_lock); empty where there is none. */

@@ -6,6 +6,7 @@ import holdfast.change.Change;
 import holdfast.change.EditException;
 import holdfast.change.FixRisk;
 import holdfast.change.Remedy;
+import holdfast.change.WithdrawnContent;
 import holdfast.check.Check;
 import holdfast.inventory.Assignment;
 import holdfast.node.NodeException;
@@ -575,6 +576,13 @@ public final class Planner {
             }
             if (changes.stream().filter(Change.WriteFile.class::isInstance).count() > 1) {
                 throw new PlanException("two checks want to own %s".formatted(path), "report this as a bug");
+            }
+            Optional<WithdrawnContent> withdrawn = WithdrawnContent.in(text);
+            if (withdrawn.isPresent()) {
+                throw new PlanException(
+                        "%s would be written in a version that %s"
+                                .formatted(path, withdrawn.get().harm()),
+                        "your template is a copy of a withdrawn one: remove it, or base it on the current one");
             }
             return new PlannedFile(look.real(), path, look.text(), staged, text, look.digest(), "0644", false);
         } catch (EditException e) {

@@ -3,6 +3,7 @@ package holdfast.fix;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.change.Change;
+import holdfast.change.WithdrawnContent;
 import holdfast.inventory.Assignment;
 import holdfast.journal.Entry;
 import holdfast.journal.RecordedRun;
@@ -163,6 +164,12 @@ public final class Undoer {
                 left = !outcome.equals("confirmed");
             }
             List<PlannedFile> files = left ? List.of() : files(run, entry, session);
+            List<String> notes = entry.files().stream()
+                    .flatMap(file -> withdrawn(file.before()).map(old -> notRestored(file, old)).stream())
+                    .toList();
+            if (!left && !notes.isEmpty() && notes.size() == entry.files().size()) {
+                throw new Planner.PlanException(notes.getFirst(), "to undo an earlier run, name it: holdfast undo RUN");
+            }
             if (!left && isBack(entry, files)) {
                 return Optional.empty();
             }
@@ -195,9 +202,17 @@ public final class Undoer {
                                     .map(one -> new Change.Reload(one.command(), one.purpose()))
                                     .toList(),
                     List.of(),
-                    List.of(),
+                    notes,
                     left ? Optional.of(kept) : Optional.empty()));
         }
+    }
+
+    private static Optional<WithdrawnContent> withdrawn(Optional<String> base64) {
+        return WithdrawnContent.in(base64.map(Undoer::text));
+    }
+
+    private static String notRestored(Entry.FileChange file, WithdrawnContent old) {
+        return "%s is not restored: its previous version %s".formatted(file.path(), old.harm());
     }
 
     /** Whether what the run wrote stands there although it was put back: a write that came late. */
@@ -206,6 +221,7 @@ public final class Undoer {
             Entry.FileChange file = entry.files().get(i);
             String written = file.afterDigest().orElse(PlannedFile.ABSENT);
             if (!file.keptOnNode()
+                    && withdrawn(file.before()).isEmpty()
                     && !written.equals(file.beforeDigest().orElse(PlannedFile.ABSENT))
                     && NodeScript.value(status, "file " + NodeScript.number(i)).equals(Optional.of(written))) {
                 return true;
@@ -262,6 +278,23 @@ public final class Undoer {
             }
             Optional<String> before = file.before().map(Undoer::text);
             String expected = file.afterDigest().orElse(PlannedFile.ABSENT);
+            Optional<WithdrawnContent> withdrawn = WithdrawnContent.in(before);
+            if (withdrawn.isPresent()) {
+                if (look.text().isEmpty() || WithdrawnContent.in(look.text()).isPresent()) {
+                    throw new Planner.PlanException(
+                            notRestored(file, withdrawn.get()),
+                            "install the current version: holdfast fix --checks %s"
+                                    .formatted(
+                                            look.text().isEmpty()
+                                                    ? String.join(",", entry.checks())
+                                                    : withdrawn.get().check()));
+                }
+                before = look.text();
+            }
+            if (withdrawn.isPresent() || withdrawn(file.after()).isPresent()) {
+                // The replacement of withdrawn content is an expected change.
+                expected = look.digest();
+            }
             String former = file.beforeDigest().orElse(PlannedFile.ABSENT);
             if (!look.digest().equals(expected) && !look.digest().equals(former)) {
                 List<String> steps = new ArrayList<>(

@@ -23,6 +23,10 @@ umask 077
 
 tell() { if command -v logger >/dev/null; then logger -t holdfast -- "run $R: $1"; fi; }
 
+# Content that damages a node is never restored. The controller fills in the text that identifies it, one marker per line.
+withdrawn_markers=
+withdrawn() { [ -n "$withdrawn_markers" ] && [ -e "$1/content" ] && grep -qF -e "$withdrawn_markers" -- "$1/content"; }
+
 same() {
     if [ -e "$1/absent" ]; then [ ! -e "$path" ] && [ ! -L "$path" ]; else cmp -s -- "$1/content" "$path"; fi
 }
@@ -58,6 +62,7 @@ restore() {
     dir=${path%/*}
     tmp=${dir:-/}/.holdfast-$R.tmp
     rm -f -- "$tmp"
+    if withdrawn "$1"; then return 4; fi
     if same "$1"; then
         remove_made "$1"
         return 0
@@ -98,7 +103,7 @@ fi
 came_back() {
     same_boot || return 1
     for d in "$S"/files/*; do
-        if [ -e "$d/began" ]; then
+        if [ -e "$d/began" ] && ! withdrawn "$d"; then
             IFS= read -r path <"$d/path"
             if as_left "$d" && ! same "$d"; then return 0; fi
         fi
@@ -198,6 +203,7 @@ restore_all() {
         case $? in
         0) if [ -e "$d/began" ]; then echo "@restored $path"; fi ;;
         3) echo "@left-alone $path was changed since this run: it stays as it is" ;;
+        4) echo "@note $path is not restored: its previous content damages the node" ;;
         *)
             left=1
             echo "@failed-to-restore $path"

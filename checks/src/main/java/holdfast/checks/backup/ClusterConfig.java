@@ -4,6 +4,7 @@ import static holdfast.check.Verdict.fail;
 import static holdfast.check.Verdict.pass;
 import static holdfast.check.Verdict.unknown;
 
+import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
 import holdfast.check.Severity;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,18 +35,38 @@ import java.util.stream.Collectors;
         })
 public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
 
-    record Facts(Copies copies, Instant now) {}
+    record Facts(Copies copies, Instant now, Source source) {}
+
+    /** What makes the backup, and what it is made from. */
+    record Source(Optional<Script.Installed> script, PmxcfsLog.OpenFiles database) {}
 
     /** A copy from later than this is from a clock that was wrong, and would count as young for ever. */
     private static final Duration AHEAD = Duration.ofHours(1);
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(Copies.PROBE, new Probe.Now(), Facts::new);
+        return Probe.both(
+                Probe.both(Copies.PROBE, new Probe.Now(), Map::entry),
+                Probe.both(Script.PROBE, PmxcfsLog.PROBE, Source::new),
+                (read, source) -> new Facts(read.getKey(), read.getValue(), source));
     }
 
     @Override
     public Verdict judge(Facts facts, Policy policy) {
+        if (facts.source().script().filter(Script.Installed::withdrawn).isPresent()) {
+            return fail("the backups are made by a withdrawn script and may lack recent changes")
+                    .expected("a backup made by the current script")
+                    .actual("the withdrawn script")
+                    .remedy(Remedy.refused(
+                            "the script has to be replaced first", "holdfast fix --checks backup.script"));
+        }
+        if (!facts.source().database().deleted().isEmpty()) {
+            return fail("no backup is current while pmxcfs writes to a deleted write-ahead log")
+                    .expected("a backup of the current database")
+                    .actual("config.db-wal is deleted")
+                    .remedy(new Remedy.Refused(
+                            "pve-cluster has to be restarted first", PmxcfsLog.RESTART, Optional.empty()));
+        }
         Copies copies = facts.copies();
         if (copies.last().isEmpty()) {
             return withoutCopy(facts, policy);
@@ -70,6 +92,16 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
         if (age.toHours() >= policy.backup().maxHours()) {
             return failed(
                     "the last copy is %s old".formatted(old), "a copy that is %s old".formatted(old), facts, policy);
+        }
+        if (!copies.trouble().isEmpty()) {
+            return failed("the last successful backup is %s old".formatted(old), "a failed run", facts, policy);
+        }
+        if (copies.isScriptUntested()) {
+            return failed(
+                    "the backup script has not run since it was changed",
+                    "a backup made by an earlier script",
+                    facts,
+                    policy);
         }
         if (last.isSilent()) {
             return unknown("the storage with the copies, %s, does not answer", where);

@@ -21,9 +21,10 @@ import java.util.stream.Stream;
  * @param last the newest one that was opened and compared
  * @param trouble why the run after it failed; empty where it did not
  * @param isTimed whether a timer makes one each day
+ * @param isScriptUntested whether the script was changed after the last successful run
  * @param others what else is run by the clock and copies files
  */
-record Copies(Optional<Copy> last, String trouble, boolean isTimed, List<Job> others) {
+record Copies(Optional<Copy> last, String trouble, boolean isTimed, boolean isScriptUntested, List<Job> others) {
 
     /**
      * One copy.
@@ -77,6 +78,7 @@ record Copies(Optional<Copy> last, String trouble, boolean isTimed, List<Job> ot
                                         .orElse(""))),
                 text(sections, "trouble").strip(),
                 text(sections, "timer").strip().equals("on"),
+                !text(sections, "untested").strip().equals("no"),
                 text(sections, "others").lines().map(Copies::job).toList()));
     }
 

@@ -56,6 +56,16 @@ public final class DailyCopy {
 
     private DailyCopy() {}
 
+    /** Replaces the withdrawn script without running the new one: pmxcfs may need a restart first. */
+    static Remedy replacement(Script settings) {
+        return Remedy.steps(
+                        new Change.WriteFile(SCRIPT, "backup/copy.sh", settings),
+                        new Change.Validate("sh -n " + SCRIPT, "the script that copies"))
+                .advising(List.of("replace the script: holdfast fix --checks backup.script"))
+                .noting("the old script is never restored, neither by a rollback nor by undo")
+                .noting("afterwards, restart pve-cluster where backup.pmxcfs-log fails");
+    }
+
     /** @param former where copies went until now; empty for nowhere */
     static Remedy remedy(Policy.Backup backup, String former) {
         if (backup.to().isEmpty()) {

@@ -3,7 +3,9 @@
 my $state = "/var/lib/holdfast-backup";
 my $last = needed("$state/last");
 section("last", $last);
-section("trouble", needed("$state/trouble"));
+# The script writes this file when it starts, in case it is killed. While its service runs, that is not a failure yet.
+my $running = -d "/run/holdfast-backup";
+section("trouble", $running ? "" : needed("$state/trouble"));
 my ($to, $file) = $last =~ m{^to (/.*)\nfile (.*)$}m;
 if (defined $to) {
     # A storage that hangs lets nobody go.
@@ -11,6 +13,8 @@ if (defined $to) {
     section("file", output(sub { print -e "$to/$file" ? -s _ : -d $to ? "gone" : "away" }));
 }
 section("timer", lstat("/etc/systemd/system/timers.target.wants/holdfast-backup.timer") ? "on" : "off");
+my $script = "/etc/holdfast/backup.sh";
+section("untested", $last && -e $script && (stat _)[9] > (stat "$state/last")[9] ? "yes" : "no");
 
 # Jobs of other people, where there is no copy of ours: a line of cron's, or what a timer starts, and the scripts that it names.
 my $copying = "proxmox-backup-client|borg(?:matic)?|restic|kopia|duplicity|rsnapshot|rsync|rclone|scp|tar|cp|sqlite3";

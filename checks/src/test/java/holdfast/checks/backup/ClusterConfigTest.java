@@ -53,13 +53,20 @@ final class ClusterConfigTest {
         }
 
         FakeSource source() {
+            return source("no");
+        }
+
+        FakeSource source(String untested) {
             return new FakeSource()
+                    .answers("backup.script", section("script", "withdrawn=no") + section("finished", ""))
+                    .answers("backup.pmxcfs-log", section("open", "config.db\nconfig.db-wal") + section("finished", ""))
                     .answers(
                             "backup.copies",
                             section("last", last)
                                     + section("trouble", trouble)
                                     + file
                                     + section("timer", timer)
+                                    + section("untested", untested)
                                     + section("others", others)
                                     + section("finished", ""));
         }
@@ -132,6 +139,47 @@ final class ClusterConfigTest {
                 .troubled("Host key verification failed.")
                 .bench()
                 .fails("no copy was made yet; the last run failed: Host key verification failed.");
+    }
+
+    @Test
+    void failedLastRunFailsAlthoughTheBackupIsRecent() {
+        Node.copied(ELSEWHERE, Duration.ofHours(1))
+                .troubled("the copy of config.db lacks what /etc/pve holds")
+                .bench()
+                .fails("the last run failed: the copy of config.db lacks");
+    }
+
+    @Test
+    void backupOfAnEarlierScriptDoesNotCount() {
+        Node recent = Node.copied(ELSEWHERE, Duration.ofHours(1));
+        CheckBench.bench(new ClusterConfig(), recent.source("yes")).fails("has not run since it was changed");
+        FakeSource withdrawn =
+                recent.source().answers("backup.script", section("script", "withdrawn=yes") + section("finished", ""));
+        CheckBench.bench(new ClusterConfig(), withdrawn)
+                .fails("withdrawn script")
+                .advising("holdfast fix --checks backup.script");
+        CheckBench.bench(new Script(), withdrawn).refusesToMend("not recognized");
+        CheckBench.bench(new Script(), recent.source()).passes().neverPassesUnread();
+    }
+
+    @Test
+    void noBackupCountsWhileTheLogIsDeleted() {
+        Node recent = Node.copied(ELSEWHERE, Duration.ofHours(1));
+        FakeSource deleted = recent.source()
+                .answers(
+                        "backup.pmxcfs-log",
+                        section("open", "config.db\nconfig.db-shm (deleted)\nconfig.db-wal (deleted)")
+                                + section("finished", ""));
+        CheckBench.bench(new ClusterConfig(), deleted).fails("no backup is current");
+        CheckBench.bench(new PmxcfsLog(), deleted)
+                .fails("config.db-shm, config.db-wal")
+                .advising("systemctl restart pve-cluster")
+                .refusesToMend("manual step");
+        CheckBench.bench(new PmxcfsLog(), recent.source()).passes().neverPassesUnread();
+        CheckBench.bench(
+                        new PmxcfsLog(),
+                        recent.source().answers("backup.pmxcfs-log", section("open", "") + section("finished", "")))
+                .cannotTell("no write-ahead log");
     }
 
     @Test

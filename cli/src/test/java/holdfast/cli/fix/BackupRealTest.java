@@ -38,6 +38,8 @@ final class BackupRealTest {
     private static final String FILES =
             "cd %s && find . -type f ! -path './.*' ! -name 'lrm_status*' ! -name 'manager_status*' -exec sha256sum {} + | sort -k 2";
 
+    private static final String OPEN_FILES = "ls -l /proc/$(cat /run/pve-cluster.pid)/fd";
+
     @Test
     void copiesAreMadeKeptAndOpened(@TempDir Path directory) {
         try (RealCluster cluster = RealCluster.start(2, Release.BOOKWORM)) {
@@ -49,16 +51,18 @@ final class BackupRealTest {
             theOldestGoes(node);
             whatFailsLeavesTheOldCopies(node);
             undoKeepsTheCopies(node, directory);
+            withdrawnScriptIsFoundAndReplaced(node, fix);
             anotherMachineGetsThem(cluster, fix);
         }
     }
 
     private static void theFixMakesTheFirstCopy(RealNode node, RealFix fix) {
         node.sh("echo 'IN ACCEPT -source 192.0.2.77' >/etc/pve/firewall/late.fw");
-        node.await("stored", "sqlite3 /var/lib/pve-cluster/config.db 'SELECT name FROM tree' | grep -qx late.fw");
+        node.await("stored", "grep -qa late.fw /var/lib/pve-cluster/config.db*");
         Invocation fixed = fix(fix, "{ to: %s, keep: 2 }".formatted(STORAGE));
         assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
         assertThat(copies(node)).hasSize(1);
+        assertThat(node.sh(OPEN_FILES)).contains("config.db-wal").doesNotContain("deleted");
         assertThat(node.sh("stat -c '%a %U' " + STORAGE + "/*")).isEqualTo("600 root\n");
         assertThat(node.sh("systemctl is-enabled holdfast-backup.timer; systemctl is-active holdfast-backup.timer"))
                 .isEqualTo("enabled\nactive\n");
@@ -131,6 +135,21 @@ final class BackupRealTest {
                                 "ls -d /etc/holdfast /etc/systemd/system/holdfast-* /etc/systemd/system/timers.target.wants/holdfast-* 2>/dev/null; systemctl is-active holdfast-backup.timer")
                         .out())
                 .isEqualTo("inactive\n");
+    }
+
+    private static void withdrawnScriptIsFoundAndReplaced(RealNode node, RealFix fix) {
+        node.sh("mkdir /etc/holdfast");
+        node.writeFile(WithdrawnScriptTest.PATH, WithdrawnScriptTest.RELEASED);
+        node.sh("sh " + WithdrawnScriptTest.PATH);
+        assertThat(node.sh(OPEN_FILES)).contains("config.db-wal (deleted)");
+
+        Invocation fixed = fix.fix("ops", "{}", "--yes", "--checks", "backup.script,backup.pmxcfs-log", "-l", "pve1");
+
+        assertThat(fixed.out()).contains("changed:     pve1", "systemctl restart pve-cluster");
+        node.exec("mkdir /tmp/work && RUNTIME_DIRECTORY=/tmp/work sh " + WithdrawnScriptTest.PATH);
+        assertThat(node.readFile("/var/lib/holdfast-backup/trouble")).contains("deleted write-ahead log");
+        node.sh("rm -r /etc/holdfast /var/lib/holdfast-backup/trouble && systemctl restart pve-cluster");
+        node.await("quorate", "grep -q '\"quorate\": 1' /etc/pve/.members");
     }
 
     /** The other member, as a machine that keeps copies: with less room on the line than a copy needs, and then with enough. */

@@ -180,6 +180,8 @@ final class UndoTest extends OwnState {
                         .without("/etc/systemd/system/timers.target.wants/holdfast-backup.timer")),
         COPIES_OF_THE_CONFIGURATION_ELSEWHERE(
                 "backup.cluster-config", "backup: { to: 'ops@nas:/copies' }", (cluster, node) -> {}),
+        WITHDRAWN_BACKUP_SCRIPT(
+                "backup.script", "", (c, node) -> node.file(WithdrawnScriptTest.PATH, WithdrawnScriptTest.RELEASED)),
         TOKEN_SEPARATION_BY_LIST(
                 "access.token-privilege-separation",
                 "access: { lists: [ { users: [ { id: ci@pve } ], tokens: [ { id: 'ci@pve!run' } ], acl: [ { path: /vms/100, subject: 'ci@pve!run', role: PVEVMUser } ] } ] }",
@@ -292,6 +294,9 @@ final class UndoTest extends OwnState {
             Invocation undone = run(cluster, "undo", journal(fixed).id(), "--yes");
             if (FOR_GOOD.contains(one)) {
                 return undone.out().contains("nothing takes it back") ? List.of() : List.of(one + ": " + undone.out());
+            }
+            if (one == Case.WITHDRAWN_BACKUP_SCRIPT) {
+                return undone.out().contains("is not restored") ? List.of() : List.of(one + ": " + undone.out());
             }
             if (isBetweenMembers) {
                 // It would shut the member out again, and no change may do that.

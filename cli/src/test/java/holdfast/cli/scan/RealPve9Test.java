@@ -69,7 +69,7 @@ class RealPve9Test {
                     .hasSize(16)
                     .allMatch(
                             finding -> finding.matches(
-                                    "pve1 (cluster[.].*|backup.(encryption|guests)|ha.fencing|certificate.renewal|time.skew|sshd.break-glass|network.guest-separation)"));
+                                    "pve1 (cluster[.].*|backup.(encryption|guests|script)|ha.fencing|certificate.renewal|time.skew|sshd.break-glass|network.guest-separation)"));
             assertThat(run.message("pve1", "sshd.root-login"))
                     .contains("with a password from anywhere: PermitRootLogin yes, /etc/ssh/sshd_config:");
             node.sh("dpkg --purge --force-all pve-manager >/dev/null");

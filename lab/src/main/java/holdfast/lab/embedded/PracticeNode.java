@@ -407,6 +407,19 @@ public final class PracticeNode implements AutoCloseable {
         }
     }
 
+    /** Shows a file of pmxcfs's database directory as open in a process; the kernel appends " (deleted)" to a deleted one. */
+    public PracticeNode openFile(int pid, int descriptor, String name) {
+        try {
+            Path link = tree.at("/proc/%d/fd/%d".formatted(pid, descriptor));
+            Files.createDirectories(link.getParent());
+            Files.deleteIfExists(link);
+            Files.createSymbolicLink(link, tree.at("/var/lib/pve-cluster/" + name));
+            return this;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Takes a file away. */
     public PracticeNode without(String path) {
         try {

@@ -1,0 +1,82 @@
+package holdfast.checks.backup;
+
+import static holdfast.check.Verdict.fail;
+import static holdfast.check.Verdict.pass;
+import static holdfast.check.Verdict.unknown;
+
+import holdfast.change.Remedy;
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import holdfast.text.Clean;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The running pmxcfs writes to a write-ahead log that still exists on disk. */
+@CheckInfo(
+        title = "The write-ahead log of pmxcfs is intact",
+        problem = "pmxcfs writes to a deleted write-ahead log",
+        severity = Severity.HIGH,
+        references = {"pve-cluster src/pmxcfs/database.c", "sqlite.org, Write-Ahead Logging"})
+public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
+
+    private static final String DELETED = " (deleted)";
+
+    /** @param names the database files that pmxcfs holds open, with the kernel's suffix on deleted ones */
+    record OpenFiles(List<String> names) {
+        List<String> deleted() {
+            return names.stream()
+                    .filter(name -> name.endsWith(DELETED))
+                    .map(name -> Clean.line(name.replace(DELETED, ""), 40))
+                    .toList();
+        }
+    }
+
+    static final Probe<OpenFiles> PROBE = Probe.any(
+            "backup.pmxcfs-log",
+            Perl.command(ScriptFile.beside(PmxcfsLog.class, "pmxcfs-log.pl")),
+            Duration.ofSeconds(10),
+            output -> output.ok()
+                    ? Sections.parse(output.stdout())
+                            .finished()
+                            .text("open")
+                            .then(text ->
+                                    Reading.known(new OpenFiles(text.lines().toList())))
+                    : Reading.unknown("the open files of pmxcfs could not be listed: %s", output.complaint()));
+
+    static final List<String> RESTART = List.of(
+            "stop whatever opens the live config.db with SQLite: holdfast fix --checks backup.script",
+            "then, one member at a time, check that the cluster can do without it: holdfast quorum --without NODE",
+            "on that node: systemctl restart pve-cluster");
+
+    @Override
+    public Probe<OpenFiles> probe(Policy policy) {
+        return PROBE;
+    }
+
+    @Override
+    public Verdict judge(OpenFiles open, Policy policy) {
+        if (!open.deleted().isEmpty()) {
+            return fail(
+                            "pmxcfs writes to deleted files (%s): a crash loses recent changes to /etc/pve, and backups lack them",
+                            String.join(", ", open.deleted()))
+                    .expected("config.db-wal on disk")
+                    .actual("deleted")
+                    .remedy(new Remedy.Refused(
+                            "restarting pve-cluster interrupts /etc/pve on this node, so it is a manual step",
+                            RESTART,
+                            Optional.empty()));
+        }
+        return open.names().contains("config.db-wal")
+                ? pass("pmxcfs holds config.db-wal open, and the file exists")
+                : unknown("pmxcfs holds no write-ahead log open");
+    }
+}

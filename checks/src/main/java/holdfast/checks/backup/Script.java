@@ -1,0 +1,103 @@
+package holdfast.checks.backup;
+
+import static holdfast.change.WithdrawnContent.BACKUP_SCRIPT;
+import static holdfast.check.Verdict.fail;
+import static holdfast.check.Verdict.notApplicable;
+import static holdfast.check.Verdict.pass;
+
+import holdfast.change.Remedy;
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import holdfast.text.BackupTarget;
+import holdfast.text.Recipient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The installed backup script is not the withdrawn version that opens the live database. */
+@CheckInfo(
+        title = "The configuration backup script is safe for pmxcfs",
+        problem = "The configuration backup script damages pmxcfs",
+        severity = Severity.HIGH,
+        references = {"pve-cluster src/pmxcfs/pmxcfs.c", "sqlite.org, How To Corrupt An SQLite Database File"})
+public final class Script implements Check.OfNode<Optional<Script.Installed>> {
+
+    /** @param settings the values that the script was rendered with; empty if they are not valid */
+    record Installed(boolean withdrawn, Optional<DailyCopy.Script> settings) {}
+
+    /** Empty where no script is installed. */
+    static final Probe<Optional<Installed>> PROBE = Probe.any(
+            "backup.script",
+            Perl.command(ScriptFile.beside(Script.class, "script.pl"), BACKUP_SCRIPT.marker()),
+            Duration.ofSeconds(10),
+            output -> output.ok()
+                    ? Sections.parse(output.stdout())
+                            .finished()
+                            .file("script")
+                            .then(text -> Reading.known(text.map(Script::parse)))
+                    : Reading.unknown("the backup script could not be read: %s", output.complaint()));
+
+    private static Installed parse(String text) {
+        Map<String, String> values = new HashMap<>();
+        text.lines()
+                .map(line -> line.split("=", 2))
+                .filter(pair -> pair.length == 2)
+                .forEach(pair -> values.putIfAbsent(pair[0], pair[1]));
+        String withdrawn = values.getOrDefault("withdrawn", "");
+        if (!withdrawn.matches("yes|no")) {
+            throw new IllegalArgumentException("the version of the backup script was not reported");
+        }
+        String keep = values.getOrDefault("keep", "");
+        List<Optional<Recipient>> recipients = Stream.of(
+                        values.getOrDefault("recipients", "?").split(" "))
+                .filter(word -> !word.isEmpty())
+                .map(Recipient::parse)
+                .toList();
+        return new Installed(
+                withdrawn.equals("yes"),
+                BackupTarget.parse(values.getOrDefault("to", ""))
+                        .filter(target -> keep.matches("[1-9]\\d{0,5}")
+                                && recipients.stream().allMatch(Optional::isPresent))
+                        .map(target -> new DailyCopy.Script(
+                                target,
+                                Integer.parseInt(keep),
+                                recipients.stream().map(Optional::orElseThrow).toList())));
+    }
+
+    @Override
+    public Probe<Optional<Installed>> probe(Policy policy) {
+        return PROBE;
+    }
+
+    @Override
+    public Verdict judge(Optional<Installed> installed, Policy policy) {
+        if (installed.isEmpty()) {
+            return notApplicable("holdfast has installed no backup script");
+        }
+        if (!installed.get().withdrawn()) {
+            return pass("%s is not the withdrawn version", DailyCopy.SCRIPT);
+        }
+        return fail("%s %s", DailyCopy.SCRIPT, BACKUP_SCRIPT.harm())
+                .expected("a script that opens only a copy of config.db")
+                .actual("the withdrawn version")
+                .remedy(installed
+                        .get()
+                        .settings()
+                        .map(DailyCopy::replacement)
+                        .orElseGet(() -> Remedy.refused(
+                                "the script was edited, and its target, retention or recipients are not recognized",
+                                "remove it: rm " + DailyCopy.SCRIPT,
+                                "set up the backup again: holdfast fix --checks backup.cluster-config")));
+    }
+}

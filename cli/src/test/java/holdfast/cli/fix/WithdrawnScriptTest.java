@@ -1,0 +1,102 @@
+package holdfast.cli.fix;
+
+import static holdfast.cli.fix.FixBench.fix;
+import static holdfast.cli.fix.FixBench.journal;
+import static holdfast.cli.fix.FixBench.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.OwnState;
+import holdfast.journal.JournalException;
+import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.PracticeNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** Nodes that received the backup script which opens the live database. */
+final class WithdrawnScriptTest extends OwnState {
+
+    static final String PATH = "/etc/holdfast/backup.sh";
+
+    /** The settings and the harmful command of the withdrawn script. */
+    static final String RELEASED = """
+            # Written by holdfast for the check backup.cluster-config.
+            to='/mnt/nas/holdfast'
+            keep=2
+            recipients=''
+            database=/var/lib/pve-cluster/config.db
+            cd /tmp && sqlite3 -batch -init /dev/null "$database" '.timeout 10000' '.backup config.db'
+            """;
+
+    private static void assertReplaced(PracticeNode node) {
+        assertThat(node.read(PATH)).contains("to='/mnt/nas/holdfast'\nkeep=2\n").doesNotContain(".backup config.db");
+    }
+
+    @Test
+    void fixReplacesTheScriptWhileTheLogIsStillDeleted() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            PracticeNode node = cluster.node(1).file(PATH, RELEASED).openFile(900, 5, "config.db-wal (deleted)");
+
+            Invocation fixed = fix(cluster, "-t", "backup");
+
+            assertThat(fixed.out()).contains("changed:     pve1", "systemctl restart pve-cluster");
+            assertThat(fixed.code()).isEqualTo(1);
+            assertReplaced(node);
+            assertThat(run(cluster, "scan", "-t", "backup").out())
+                    .contains("backup.pmxcfs-log", "no backup is current")
+                    .doesNotContain("script damages pmxcfs");
+        }
+    }
+
+    @Test
+    void undoRestoresOtherFilesButNotTheScript() throws IOException, JournalException {
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            PracticeNode node = cluster.node(1).file(PATH, RELEASED).file("/etc/default/pveproxy", "CIPHERS=HIGH\n");
+            Invocation fixed = fix(cluster, "--checks", "backup.script,pveproxy.tls");
+            assertThat(fixed.code()).as(fixed.out()).isZero();
+
+            Invocation undone = run(cluster, "undo", journal(fixed).id(), "--yes");
+
+            assertThat(undone.code()).as(undone.out()).isZero();
+            assertThat(undone.out()).contains(PATH + " is not restored");
+            assertThat(node.read("/etc/default/pveproxy")).isEqualTo("CIPHERS=HIGH\n");
+            assertReplaced(node);
+        }
+    }
+
+    @Test
+    void rollbackRestoresOtherFilesButNotTheScript() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+            PracticeNode node = cluster.node(1).file(PATH, RELEASED);
+            node.file("/state/ssh-192.0.2.12.while", FixBench.ROOT_LOGIN);
+
+            Invocation failed = fix(cluster, "-l", "pve1", "--checks", "backup.script,sshd.root-login");
+
+            assertThat(failed.code()).as(failed.out()).isEqualTo(4);
+            assertThat(failed.out() + failed.err()).contains(PATH + " is not restored");
+            assertThat(node.has(FixBench.ROOT_LOGIN)).isFalse();
+            assertReplaced(node);
+        }
+    }
+
+    @Test
+    void customTemplateBasedOnTheWithdrawnScriptIsRefused() throws IOException {
+        Path templates = Files.createDirectories(directory.resolve("templates/backup"));
+        Files.writeString(templates.resolve("copy.sh.ftl"), RELEASED + "# edited\n");
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            PracticeNode node = cluster.node(1).file(PATH, RELEASED);
+
+            Invocation refused = fix(
+                    cluster,
+                    "--checks",
+                    "backup.script",
+                    "--templates",
+                    directory.resolve("templates").toString());
+
+            assertThat(refused.out()).contains("your template is a copy of a withdrawn one");
+            assertThat(node.read(PATH)).isEqualTo(RELEASED);
+        }
+    }
+}
