@@ -194,7 +194,7 @@ final class Applier {
 
     private void gate(Attempt attempt, RootSession session) throws NodeException, Setback {
         attempt.step("ask for quorum");
-        Source source = session.read(QuorumGuard.commands());
+        Source source = session.read(QuorumGuard.commands(attempt.plan.stake()));
         Optional<String> shut = QuorumGuard.blocked(source, attempt.plan.stake());
         if (shut.isEmpty()) {
             return;

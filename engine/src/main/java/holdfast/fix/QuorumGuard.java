@@ -3,10 +3,13 @@ package holdfast.fix;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
+import holdfast.proxmox.SystemState;
 import holdfast.quorum.MemberState;
 import holdfast.quorum.QuorumAssessment;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Whether a member of a cluster may be touched now, by the same rules as {@code holdfast quorum --without} it: it is
@@ -28,8 +31,19 @@ final class QuorumGuard {
     }
 
     /** What has to be read for it. */
-    static List<ProbeCommand> commands() {
-        return MemberState.PROBE.commands().distinct().toList();
+    static List<ProbeCommand> commands(Stake stake) {
+        return Stream.concat(
+                        MemberState.PROBE.commands(),
+                        stake == Stake.NOTHING ? Stream.empty() : SystemState.OF_PEERS.commands())
+                .distinct()
+                .toList();
+    }
+
+    /** A member that root cannot log in to counts as corosync reports it: that login may be what the fix repairs. */
+    private static Map<String, SystemState> peers(Source source) {
+        return SystemState.OF_PEERS.read(source) instanceof Reading.Known<Map<String, SystemState>>(var states)
+                ? states
+                : Map.of();
     }
 
     /** The name of the node's cluster; empty when it is standalone, or when that is not known. */
@@ -55,8 +69,8 @@ final class QuorumGuard {
                         ? Optional.empty()
                         : switch (stake) {
                             case NOTHING -> QuorumAssessment.againstWriting(state);
-                            case SERVICE -> QuorumAssessment.againstReloading(state);
-                            case MEMBER -> QuorumAssessment.against(state);
+                            case SERVICE -> QuorumAssessment.againstReloading(state, peers(source));
+                            case MEMBER -> QuorumAssessment.against(state, peers(source));
                         };
         };
     }

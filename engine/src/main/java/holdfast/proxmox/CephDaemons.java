@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -120,6 +121,22 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
                 .forEach(entry -> all.computeIfAbsent(entry.getKey(), type -> new TreeSet<>())
                         .addAll(entry.getValue()));
         return new CephDaemons(all);
+    }
+
+    /** Those whose name, such as {@code osd.3}, matches. */
+    public CephDaemons matching(Predicate<String> name) {
+        Map<Type, Set<String>> kept = new HashMap<>();
+        ids.forEach((type, all) -> kept.put(
+                type,
+                all.stream().filter(id -> name.test(type.word() + "." + id)).collect(Collectors.toSet())));
+        return new CephDaemons(kept);
+    }
+
+    /** Those of the types that occur in {@code others}. */
+    public CephDaemons ofTypesIn(CephDaemons others) {
+        Map<Type, Set<String>> kept = new HashMap<>(ids);
+        kept.keySet().retainAll(others.ids().keySet());
+        return new CephDaemons(kept);
     }
 
     /** Their names, such as {@code mon.pve1} and {@code osd.3}: disks by number. */

@@ -1,8 +1,12 @@
 package holdfast.proxmox;
 
+import holdfast.text.Shell;
+import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -14,6 +18,9 @@ import java.util.stream.Stream;
  * @param memory the most that it may take, in bytes
  * @param leastMemory what it can be pressed down to by ballooning; the same where that is off
  * @param storages where its disks lie; a path for a disk or directory of the node itself
+ * @param unreplicated the storages in which it has a disk with {@code replicate=0}
+ * @param synced the members to which its last replication run succeeded recently
+ * @param images the storage of the ISO image in each CD drive, such as {@code ide2}
  * @param bridges that it is plugged in to
  * @param devices of the node that are passed through to it, such as {@code hostpci0}
  * @param mappings names of devices and directories that a node may have or not
@@ -23,6 +30,9 @@ public record GuestConfig(
         long memory,
         long leastMemory,
         Set<String> storages,
+        Set<String> unreplicated,
+        Set<String> synced,
+        Map<String, String> images,
         Set<String> bridges,
         Set<String> devices,
         Set<String> mappings) {
@@ -34,16 +44,21 @@ public record GuestConfig(
 
     public GuestConfig {
         storages = Set.copyOf(storages);
+        unreplicated = Set.copyOf(unreplicated);
+        synced = Set.copyOf(synced);
+        images = Collections.unmodifiableMap(new TreeMap<>(images));
         bridges = Set.copyOf(bridges);
         devices = Set.copyOf(devices);
         mappings = Set.copyOf(mappings);
     }
 
     /** @param text the lines of its configuration, without snapshots */
-    static GuestConfig parse(String id, String text) {
+    static GuestConfig parse(String id, String text, Set<String> synced) {
         long memory = DEFAULT_MIB;
         long balloon = 0;
         Set<String> storages = new LinkedHashSet<>();
+        Set<String> unreplicated = new LinkedHashSet<>();
+        Map<String, String> images = new TreeMap<>();
         Set<String> bridges = new LinkedHashSet<>();
         Set<String> devices = new LinkedHashSet<>();
         Set<String> mappings = new LinkedHashSet<>();
@@ -55,8 +70,15 @@ public record GuestConfig(
                 memory = number(option(value, "current").orElse(value)).orElse(memory);
             } else if (key.equals("balloon")) {
                 balloon = number(value).orElse(0L);
+            } else if (DISK.matcher(key).matches() && option(value, "media").equals(Optional.of("cdrom"))) {
+                storage(value).ifPresent(storage -> images.put(key, storage));
             } else if (DISK.matcher(key).matches()) {
                 storage(value).ifPresent(storages::add);
+                if (option(value, "replicate")
+                        .filter(flag -> flag.matches("(?i)0|no|off|false"))
+                        .isPresent()) {
+                    storage(value).ifPresent(unreplicated::add);
+                }
             } else if (key.startsWith("net")) {
                 option(value, "bridge").ifPresent(bridges::add);
             } else if (DEVICE.matcher(key).matches()) {
@@ -75,9 +97,17 @@ public record GuestConfig(
                 memory * MIB,
                 (balloon == 0 ? memory : Math.min(balloon, memory)) * MIB,
                 storages,
+                unreplicated,
+                synced,
+                images,
                 bridges,
                 devices,
                 mappings);
+    }
+
+    /** The command that ejects the ISO image from one of its drives. */
+    public String eject(String drive) {
+        return "qm set %s --%s none,media=cdrom".formatted(Shell.quote(id.replaceFirst(".*:", "")), drive);
     }
 
     /** Empty for what is on every member: an empty drive, a cloud-init drive, which is made anew, a directory marked so. */

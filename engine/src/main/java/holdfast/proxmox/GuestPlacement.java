@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * devices, and HA's groups (Proxmox VE 8) and rules (9).
  *
  * @param storages by name
- * @param replicas the members that hold a copy of a guest's local disks, by the guest's number
+ * @param replicas the targets of a guest's enabled replication jobs, by the guest's number
  * @param mappings the members that have a mapped device or directory, by its name
  * @param managed the guests that HA looks after, such as {@code vm:100}
  * @param bounds HA's rules that a resource may run on some members only
@@ -35,11 +35,16 @@ public record GuestPlacement(
 
     /**
      * @param shared whether each member sees the same in it
+     * @param replicable whether its volumes can be replicated, which only {@code zfspool} supports
      * @param nodes the members that have it; empty for all
      */
-    public record Storage(boolean shared, Set<String> nodes) {
+    public record Storage(boolean shared, boolean replicable, Set<String> nodes) {
         public Storage {
             nodes = Set.copyOf(nodes);
+        }
+
+        boolean isOn(String node) {
+            return nodes.isEmpty() || nodes.contains(node);
         }
     }
 
@@ -75,14 +80,25 @@ public record GuestPlacement(
 
     /** Whether a member can read the disks that a guest has in a storage. */
     public boolean reaches(String node, GuestConfig guest, String storage) {
+        return shares(node, storage)
+                || (replicates(node, guest, storage) && guest.synced().contains(node));
+    }
+
+    /** Whether a replication job covers a guest's disks in a storage, whether or not it has ever succeeded. */
+    public boolean replicates(String node, GuestConfig guest, String storage) {
         Storage known = storages.get(storage);
-        if (known == null) {
-            return false;
-        }
-        return (known.nodes().isEmpty() || known.nodes().contains(node))
-                && (known.shared()
-                        || replicas.getOrDefault(guest.id().replaceFirst(".*:", ""), Set.of())
-                                .contains(node));
+        return known != null
+                && known.isOn(node)
+                && known.replicable()
+                && !guest.unreplicated().contains(storage)
+                && replicas.getOrDefault(guest.id().replaceFirst(".*:", ""), Set.of())
+                        .contains(node);
+    }
+
+    /** Whether a storage is shared and available on a member. */
+    public boolean shares(String node, String storage) {
+        Storage known = storages.get(storage);
+        return known != null && known.isOn(node) && known.shared();
     }
 
     public boolean hasMapping(String node, String mapping) {
@@ -101,13 +117,14 @@ public record GuestPlacement(
             String storages, String replication, String mappings, String resources, String groups, String rules) {
         Map<String, Storage> byName = new HashMap<>();
         // It is there on every node without a line (pve-storage, Storage/Plugin.pm).
-        byName.put("local", new Storage(false, Set.of()));
+        byName.put("local", new Storage(false, false, Set.of()));
         for (SectionConfig.Section section : SectionConfig.parse(storages)) {
             if (!section.flag("disable")) {
                 byName.put(
                         section.name(),
                         new Storage(
                                 section.flag("shared") || SHARED.contains(section.type()),
+                                section.type().equals("zfspool"),
                                 section.name().equals("local") ? Set.of() : Set.copyOf(section.list("nodes"))));
             }
         }

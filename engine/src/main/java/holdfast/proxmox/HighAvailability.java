@@ -65,6 +65,13 @@ public record HighAvailability(
         return services.stream().filter(service -> service.node().equals(node)).toList();
     }
 
+    /** Whether a member is in maintenance mode, or about to enter it. HA starts no resource there (Manager.pm). */
+    public boolean inMaintenance(String node) {
+        Agent agent = agents.get(node);
+        return "maintenance".equals(nodes.get(node))
+                || (agent != null && agent.mode().equals("maintenance"));
+    }
+
     /**
      * Whether a member that stops without a farewell, or loses quorum, is reset by its watchdog. Only for members that
      * are there: how old its word is does not matter, since clocks may differ.
@@ -97,6 +104,13 @@ public record HighAvailability(
         Map<String, String> nodes = new LinkedHashMap<>();
         Value.Mapping nodeStatus = PmxcfsJson.inner(status, "node_status");
         nodeStatus.entries().keySet().forEach(node -> nodes.put(node, PmxcfsJson.text(nodeStatus, node)));
+        // The CRM records the request first; the member's status follows some rounds later.
+        Value.Mapping requests = PmxcfsJson.inner(status, "node_request");
+        nodes.replaceAll((node, state) -> state.equals("online")
+                        && PmxcfsJson.text(PmxcfsJson.inner(requests, node), "maintenance")
+                                .equals("1")
+                ? "maintenance"
+                : state);
         List<Service> services = new ArrayList<>();
         PmxcfsJson.inner(status, "service_status").entries().forEach((id, entry) -> {
             if (entry.value() instanceof Value.Mapping service) {

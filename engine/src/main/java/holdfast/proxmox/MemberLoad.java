@@ -72,6 +72,11 @@ public record MemberLoad(
         return cephConfigured || !cephDaemons.isEmpty();
     }
 
+    /** The Ceph daemons that are set up there and do not run. */
+    public Set<String> cephStopped() {
+        return cephDaemons.stream().filter(name -> !cephRunning.contains(name)).collect(Collectors.toSet());
+    }
+
     private static MemberLoad of(Sections sections, Output output) {
         Set<String> running = lines(sections, "ceph-running");
         Set<String> daemons = new HashSet<>(running);
@@ -85,16 +90,24 @@ public record MemberLoad(
                 new Watchdog(
                         lines(sections, "watchdog").contains("open"),
                         lines(sections, "watchdog").contains("armed")),
-                whole ? Reading.known(guests(sections)) : Reading.unknown("/etc/pve: %s", output.complaint()),
+                whole
+                        ? sections.file("synced").then(synced -> Reading.known(guests(sections, synced.orElse(""))))
+                        : Reading.unknown("/etc/pve: %s", output.complaint()),
                 whole ? Reading.known(placement(sections)) : Reading.unknown("/etc/pve: %s", output.complaint()),
                 sections.section("ceph-configured").isPresent());
     }
 
-    private static List<GuestConfig> guests(Sections sections) {
+    private static List<GuestConfig> guests(Sections sections, String synced) {
         List<GuestConfig> guests = new ArrayList<>();
         sections.all().forEach((name, section) -> {
             if (name.startsWith(GUEST)) {
-                guests.add(GuestConfig.parse(name.substring(GUEST.length()), section.text()));
+                String id = name.substring(GUEST.length());
+                String number = id.replaceFirst(".*:", "") + " ";
+                Set<String> targets = synced.lines()
+                        .filter(line -> line.startsWith(number))
+                        .map(line -> line.substring(number.length()))
+                        .collect(Collectors.toSet());
+                guests.add(GuestConfig.parse(id, section.text(), targets));
             }
         });
         return List.copyOf(guests);

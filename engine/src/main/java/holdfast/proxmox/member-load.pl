@@ -1,14 +1,15 @@
 # What a member carries, and what it could take over from another. Given: sections.pl, etc-pve.pl.
 sub names { my ($directory) = @_; opendir(my $in, $directory) or return; return sort grep { !/^\.\.?$/ } readdir $in }
-# A daemon of Ceph that runs has a socket, one that was set up a directory.
-section("ceph-running", join "", map { /^ceph-((?:mon|osd|mds)\..+)\.asok$/ ? "$1\n" : () } names("/run/ceph"));
+my @sockets = split /\n/, slurp("/proc/net/unix") // give_up("/proc/net/unix: $!");
+# A daemon of Ceph that runs listens on a socket, one that was set up has a directory. The socket's file outlives a crash.
+my %listening = map { m{/(ceph-[^/]+\.asok)$} ? ($1 => 1) : () } @sockets;
+section("ceph-running", join "", map { $listening{$_} && /^ceph-((?:mon|osd|mds)\..+)\.asok$/ ? "$1\n" : () } names("/run/ceph"));
 section("ceph", join "", map { my $type = $_; map { /^ceph-(.+)$/ ? "$type.$1\n" : () } names("/var/lib/ceph/$type") } "mon", "osd", "mds");
 # ZFS gives its cache back down to a floor, and the kernel does not count that as available.
 section("memory", join "", map { /^(?:MemAvailable:|size |c_min )/ ? "$_\n" : () } map { split /\n/, slurp($_) // "" } "/proc/meminfo", "/proc/spl/kstat/zfs/arcstats");
 section("interfaces", join "", map { /^(?:tap|veth|fwbr|fwpr|fwln|lo$)/ ? () : "$_\n" } names("/sys/class/net"));
 # watchdog-mux listens while it holds the device open, and has a marker while HA's agent or manager keeps it from firing
 # (pve-ha-manager, watchdog-mux.c).
-my @sockets = split /\n/, slurp("/proc/net/unix") // give_up("/proc/net/unix: $!");
 section("watchdog", join "", (grep { m{/watchdog-mux\.sock$} } @sockets) ? "open\n" : (), -e "/run/watchdog-mux.active" ? "armed\n" : ());
 # Which guests run, as Proxmox VE finds it out itself.
 my @running;
@@ -19,6 +20,15 @@ for my $file (names("/run/qemu-server")) {
 }
 my %seen;
 push @running, map { m{ \@\S*/lxc/(\d+)/command$} && !$seen{$1}++ ? ["ct:$1", "lxc/$1.conf"] : () } @sockets;
+# Rows GUEST TARGET for replication jobs whose last run succeeded within two days (pve-guest-common, ReplicationState.pm).
+contents("synced", "/var/lib/pve-manager/pve-replication-state.json", sub {
+    return "" if $_[0] =~ /^(?:\{\})?$/;
+    my $state = eval { require JSON::PP; JSON::PP->new->decode($_[0]) } // die "pve-replication-state.json is not valid JSON\n";
+    join "", map {
+        my ($guest, $jobs) = ($_, $state->{$_});
+        map { !$jobs->{$_}{fail_count} && ($jobs->{$_}{last_sync} // 0) > time - 2 * 86400 && m{^local/([A-Za-z0-9-]+)$} ? "$guest $1\n" : () } sort keys %$jobs;
+    } grep { /^\d+$/ } sort keys %$state;
+});
 # /etc/pve may hang: what was read by now is told all the same.
 sub configured {
 mounted();

@@ -87,8 +87,12 @@ record Absence(String name, Kind kind) {
         return words.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", words));
     }
 
-    /** What brings them back. */
-    static List<String> remedies(List<Absence> absences) {
+    /**
+     * What brings them back.
+     *
+     * @param quorate whether the cluster has quorum, without which {@code pvecm delnode} fails
+     */
+    static List<String> remedies(List<Absence> absences, boolean quorate) {
         List<String> remedies = new ArrayList<>();
         byKind(absences).forEach((kind, members) -> {
             String names = String.join(", ", members);
@@ -103,9 +107,16 @@ record Absence(String name, Kind kind) {
                             "why it could not be asked stands beside it; on the console of %s: systemctl status corosync pve-cluster"
                                     .formatted(names);
                         case SILENT, NOT_ASKED ->
-                            "switch %s on, or look at the console; if it is gone for good, on another member: pvecm delnode %s"
-                                    .formatted(names, members.size() == 1 ? names : "NAME");
+                            "wait for %s in case of a reboot (--wait 15m); otherwise check power, network and console"
+                                    .formatted(names);
                     });
+            if (kind == Kind.SILENT || kind == Kind.NOT_ASKED) {
+                remedies.add(
+                        quorate
+                                ? "only if a member will never return, remove it on another member: pvecm delnode "
+                                        + (members.size() == 1 ? names : "NAME")
+                                : "members cannot be removed without quorum; if they will never return, see docs/recovery.md");
+            }
         });
         return remedies;
     }

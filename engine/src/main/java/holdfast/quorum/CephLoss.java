@@ -2,7 +2,9 @@ package holdfast.quorum;
 
 import holdfast.probe.Reading;
 import holdfast.proxmox.CephDaemons;
+import holdfast.proxmox.CephStatus;
 import holdfast.quorum.Answer.Decision;
+import holdfast.text.Shell;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,13 +19,16 @@ import java.util.TreeSet;
  * @param daemons those that would be lost, such as {@code osd.3}; empty where they are not known
  * @param reasons a sentence for each kind of daemon that it says no to, or did not answer for; else one for all
  * @param next what to do about it; empty for a GO
+ * @param notes what does not affect the decision
  */
-public record CephLoss(Decision decision, List<String> daemons, List<String> reasons, List<String> next) {
+public record CephLoss(
+        Decision decision, List<String> daemons, List<String> reasons, List<String> next, List<String> notes) {
 
     public CephLoss {
         daemons = List.copyOf(daemons);
         reasons = List.copyOf(reasons);
         next = List.copyOf(next);
+        notes = List.copyOf(notes);
     }
 
     /** Ceph could not even be asked. */
@@ -32,22 +37,28 @@ public record CephLoss(Decision decision, List<String> daemons, List<String> rea
                 Decision.CANNOT_TELL,
                 List.of(),
                 List.of("Ceph did not tell whether it can go on without them: " + why),
-                List.of("on %s: ceph -s".formatted(asked)));
+                List.of("on %s: ceph -s".formatted(asked)),
+                List.of());
     }
 
     /**
      * @param asked the member that Ceph was asked on
      * @param listed the daemons that would be lost, as Ceph lists them
+     * @param down the daemons of other members that are stopped or cannot be relied on; Ceph was asked about them too
      * @param running the daemons that were seen to run there
      * @param words Ceph's answer for each type of them
+     * @param status Ceph's health and pools
      */
     public static CephLoss of(
             String asked,
             CephDaemons listed,
+            CephDaemons down,
             Set<String> running,
-            Map<CephDaemons.Type, Reading<CephDaemons.Word>> words) {
+            Map<CephDaemons.Type, Reading<CephDaemons.Word>> words,
+            CephStatus status) {
         List<String> against = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
+        List<String> notes = new ArrayList<>();
         Set<String> next = new LinkedHashSet<>();
         for (CephDaemons.Type type : CephDaemons.Type.values()) {
             Reading<CephDaemons.Word> word = words.get(type);
@@ -63,10 +74,36 @@ public record CephLoss(Decision decision, List<String> daemons, List<String> rea
                     next.add("on %s: ceph -s".formatted(asked));
                 }
                 case Reading.Known<CephDaemons.Word>(var known) -> {
-                    if (!known.possible()) {
-                        against.add("Ceph cannot go on without %s: %s".formatted(names, known.said()));
-                        next.add("ask again when Ceph is well; what it lacks, on %s: ceph health detail"
-                                .formatted(asked));
+                    List<CephStatus.Pool> pools = type == CephDaemons.Type.OSD ? status.pools() : List.of();
+                    if (known.possible()) {
+                        pools.stream()
+                                .filter(pool -> pool.size() == 2 && pool.minSize() == 1)
+                                .forEach(pool ->
+                                        notes.add("Ceph pool %s has size 2: only one replica is left while %s down"
+                                                .formatted(
+                                                        pool.name(), names + (names.contains(",") ? " are" : " is"))));
+                        continue;
+                    }
+                    against.add("Ceph cannot go on without %s: %s".formatted(names, known.said()));
+                    List<String> others = down.matching(name -> name.startsWith(type.word() + "."))
+                            .names();
+                    if (!others.isEmpty()) {
+                        against.add("also counted as down, on other members: " + QuorumAssessment.listed(others));
+                        next.add(
+                                "wait for these daemons or start them; on their nodes: systemctl list-units --all 'ceph*'");
+                    }
+                    List<CephStatus.Pool> tight = pools.stream()
+                            .filter(pool -> pool.size() <= pool.minSize())
+                            .toList();
+                    for (CephStatus.Pool pool : tight) {
+                        against.add("Ceph pool %s has size %d and min_size %d: I/O stops when one of its OSDs is down"
+                                .formatted(pool.name(), pool.size(), pool.minSize()));
+                        next.add(
+                                "add a replica if the pool is replicated and there is room, on %s: pveceph pool set %s --size %d"
+                                        .formatted(asked, Shell.quote(pool.name()), pool.minSize() + 1));
+                    }
+                    if (!status.healthy() || (others.isEmpty() && tight.isEmpty())) {
+                        next.add("check Ceph's health, on %s: ceph health detail".formatted(asked));
                     }
                 }
             }
@@ -90,11 +127,16 @@ public record CephLoss(Decision decision, List<String> daemons, List<String> rea
                     listed.names().isEmpty()
                             ? List.of()
                             : List.of("Ceph can go on without %s".formatted(QuorumAssessment.listed(listed.names()))),
-                    List.of());
+                    List.of(),
+                    notes);
         }
         List<String> reasons = new ArrayList<>(against);
         reasons.addAll(unknown);
         return new CephLoss(
-                against.isEmpty() ? Decision.CANNOT_TELL : Decision.NO_GO, listed.names(), reasons, List.copyOf(next));
+                against.isEmpty() ? Decision.CANNOT_TELL : Decision.NO_GO,
+                listed.names(),
+                reasons,
+                List.copyOf(next),
+                notes);
     }
 }

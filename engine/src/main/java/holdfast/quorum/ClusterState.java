@@ -9,6 +9,7 @@ import holdfast.proxmox.Links;
 import holdfast.proxmox.Membership;
 import holdfast.proxmox.Quorum;
 import holdfast.proxmox.RunningCorosync;
+import holdfast.proxmox.SystemState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -575,6 +576,18 @@ public final class ClusterState {
                 .filter(entry -> !seen.contains(entry.getKey()))
                 .map(Map.Entry::getValue)
                 .toList();
+    }
+
+    /** The members that still vote, or vote again, while they are shutting down or booting, by id. */
+    public Map<Integer, SystemState> inTransition() {
+        Map<Integer, SystemState> states = new TreeMap<>();
+        for (int id : referenceMember().map(RespondingMember::sees).orElse(Set.of())) {
+            asked(id)
+                    .flatMap(view -> value(view.state().then(MemberState::system)))
+                    .filter(state -> state != SystemState.RUNNING)
+                    .ifPresent(state -> states.put(id, state));
+        }
+        return states;
     }
 
     /** The members whose links reach none of the others, although there are others: cut off, or left alone. */

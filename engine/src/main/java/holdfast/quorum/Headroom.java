@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Whether the guests that run on members that would be lost could run on the others: by their disks, bridges, devices,
@@ -27,6 +28,7 @@ import java.util.TreeMap;
  * @param available the memory that the others have free, in bytes
  * @param stranded the guests without a place, each with what keeps it
  * @param reasons a sentence for each kind of obstacle, or the arithmetic where all have a place; empty without guests
+ * @param steps what removes an obstacle without shutting a guest down
  */
 public record Headroom(
         Decision decision,
@@ -34,32 +36,43 @@ public record Headroom(
         long needed,
         long available,
         Map<String, String> stranded,
-        List<String> reasons) {
+        List<String> reasons,
+        List<String> steps) {
 
     /** What lets a question be answered with GO that counts the guests. */
     public List<String> next() {
         return switch (decision) {
             case GO -> List.of();
             case NO_GO ->
-                List.of("shut these guests down yourself, or move their disks or them, then ask without --guests");
+                Stream.concat(
+                                steps.stream(),
+                                Stream.of(
+                                        "shut these guests down yourself, or move their disks or them, then ask without --guests"))
+                        .toList();
             case CANNOT_TELL -> List.of("look after its guests yourself, then ask without --guests");
         };
     }
 
     private static final String MEMORY = "memory";
+    private static final String REPLICA = "an up-to-date replica";
     private static final long GIB = 1L << 30;
 
     public Headroom {
         guests = List.copyOf(guests);
         stranded = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(stranded));
         reasons = List.copyOf(reasons);
+        steps = List.copyOf(steps);
     }
 
     /**
      * @param lost what the members carry that would be lost, by name
      * @param others the same of those that stay, as far as they are there
+     * @param excluded those of the others that take no guests, each with the reason
      */
-    public static Headroom of(Map<String, Reading<MemberLoad>> lost, Map<String, Reading<MemberLoad>> others) {
+    public static Headroom of(
+            Map<String, Reading<MemberLoad>> lost,
+            Map<String, Reading<MemberLoad>> others,
+            Map<String, String> excluded) {
         String from = String.join(", ", new TreeMap<>(lost).keySet());
         List<GuestConfig> guests = new ArrayList<>();
         for (Map.Entry<String, Reading<MemberLoad>> member : new TreeMap<>(lost).entrySet()) {
@@ -75,12 +88,15 @@ public record Headroom(
             }
         }
         if (guests.isEmpty()) {
-            return new Headroom(Decision.GO, List.of(), 0, 0, Map.of(), List.of());
+            return new Headroom(Decision.GO, List.of(), 0, 0, Map.of(), List.of(), List.of());
         }
         Map<String, Room> rooms = new TreeMap<>();
         List<String> silent = new ArrayList<>();
         Optional<GuestPlacement> placement = Optional.empty();
         for (Map.Entry<String, Reading<MemberLoad>> member : new TreeMap<>(others).entrySet()) {
+            if (excluded.containsKey(member.getKey())) {
+                continue;
+            }
             if (member.getValue() instanceof Reading.Known<MemberLoad>(var load)
                     && load.memory() instanceof Reading.Known<Long>(var free)
                     && load.placement() instanceof Reading.Known<GuestPlacement>(var rules)
@@ -97,11 +113,20 @@ public record Headroom(
                 silent.add(member.getKey());
             }
         }
+        List<String> exclusions = new TreeMap<>(excluded)
+                .entrySet().stream()
+                        .map(member -> "%s takes no guests: it is %s".formatted(member.getKey(), member.getValue()))
+                        .toList();
+        if (placement.isEmpty() && silent.isEmpty() && !exclusions.isEmpty()) {
+            Map<String, String> stranded = new TreeMap<>();
+            guests.forEach(guest -> stranded.put(guest.id(), "an available member"));
+            return new Headroom(Decision.NO_GO, List.copyOf(stranded.keySet()), 0, 0, stranded, exclusions, List.of());
+        }
         if (placement.isEmpty()) {
             return unknown(
                     from, others.isEmpty() ? "no other member answered" : "the others did not tell what is free");
         }
-        Headroom found = new Packing(placement.get(), rooms).place(from, guests);
+        Headroom found = new Packing(placement.get(), rooms).place(from, guests, exclusions);
         // A member that did not tell may have the room that the others lack.
         return found.decision() == Decision.NO_GO && !silent.isEmpty()
                 ? unknown(
@@ -118,7 +143,8 @@ public record Headroom(
                 0,
                 0,
                 Map.of(),
-                List.of("whether the guests of %s could run elsewhere is not known: %s".formatted(from, why)));
+                List.of("whether the guests of %s could run elsewhere is not known: %s".formatted(from, why)),
+                List.of());
     }
 
     /** What a member has left while guests are placed on it. */
@@ -136,11 +162,12 @@ public record Headroom(
 
     private record Packing(GuestPlacement placement, Map<String, Room> rooms) {
 
-        Headroom place(String from, List<GuestConfig> guests) {
+        Headroom place(String from, List<GuestConfig> guests, List<String> exclusions) {
             long available =
                     rooms.values().stream().mapToLong(room -> room.free).sum();
             String free = gibibytes(available);
             Map<String, String> stranded = new LinkedHashMap<>();
+            Set<String> steps = new LinkedHashSet<>();
             long needed = 0;
             long least = 0;
             int movable = 0;
@@ -157,6 +184,7 @@ public record Headroom(
                 });
                 if (possible.isEmpty()) {
                     stranded.put(guest.id(), String.join(" or ", lacking));
+                    steps.addAll(steps(guest, lacking));
                     continue;
                 }
                 movable++;
@@ -195,6 +223,8 @@ public record Headroom(
             }
             if (stranded.isEmpty()) {
                 reasons.add(sum);
+            } else {
+                reasons.addAll(exclusions);
             }
             return new Headroom(
                     stranded.isEmpty() ? Decision.GO : Decision.NO_GO,
@@ -202,7 +232,25 @@ public record Headroom(
                     needed,
                     available,
                     stranded,
-                    reasons);
+                    reasons,
+                    List.copyOf(steps));
+        }
+
+        private static List<String> steps(GuestConfig guest, Set<String> lacking) {
+            List<String> steps = new ArrayList<>();
+            guest.images().forEach((drive, storage) -> {
+                if (lacking.contains(image(storage))) {
+                    steps.add("eject the ISO image, on the node of %s: %s".formatted(guest.id(), guest.eject(drive)));
+                }
+            });
+            if (lacking.contains(REPLICA)) {
+                steps.add("check the replication jobs, on the node of %s: pvesr status".formatted(guest.id()));
+            }
+            return steps;
+        }
+
+        private static String image(String storage) {
+            return "the ISO image in " + storage;
         }
 
         /** What a guest needs and a member lacks, memory apart. */
@@ -211,7 +259,9 @@ public record Headroom(
             new java.util.TreeSet<>(guest.storages())
                     .forEach(storage -> wants.put(
                             storage.startsWith("/") ? storage : "the disks in " + storage,
-                            placement.reaches(node, guest, storage)));
+                            placement.shares(node, storage) || placement.replicates(node, guest, storage)));
+            wants.put(REPLICA, guest.storages().stream().allMatch(storage -> placement.reaches(node, guest, storage)));
+            guest.images().values().forEach(storage -> wants.put(image(storage), placement.shares(node, storage)));
             new java.util.TreeSet<>(guest.bridges())
                     .forEach(bridge -> wants.put(
                             "the bridge " + bridge, room.load.interfaces().contains(bridge)));

@@ -8,9 +8,11 @@ import holdfast.proxmox.CorosyncConf;
 import holdfast.proxmox.Membership;
 import holdfast.proxmox.Quorum;
 import holdfast.proxmox.RunningCorosync;
+import holdfast.proxmox.SystemState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -22,32 +24,31 @@ import java.util.stream.Stream;
  * @param corosync what its corosync runs with, or why that is not known
  * @param files what {@code /etc/pve} says, or why it does not answer
  * @param clock its clock against the controller's
+ * @param system whether it is up, booting or shutting down
  */
 public record MemberState(
         Membership membership,
         Reading<Quorum> count,
         Reading<RunningCorosync> corosync,
         Reading<ClusterFiles> files,
-        Reading<ClockOffset> clock) {
+        Reading<ClockOffset> clock,
+        Reading<SystemState> system) {
 
     /** Each part on its own: a hung {@code /etc/pve} or a dead corosync hides nothing of the others. */
     public static final Probe<MemberState> PROBE = Probe.both(
+            Probe.both(Membership.PROBE, Probe.attempt(Quorum.PROBE), Map::entry),
             Probe.both(
-                    Membership.PROBE,
-                    Probe.attempt(Quorum.PROBE),
-                    (membership, count) -> new MemberState(
-                            membership, count, Reading.unknown(""), Reading.unknown(""), Reading.unknown(""))),
-            Probe.both(
-                    Probe.both(
-                            Probe.attempt(RunningCorosync.PROBE),
-                            Probe.attempt(ClusterFiles.PROBE),
-                            (corosync, files) -> new Rest(corosync, files, Reading.unknown(""))),
-                    Probe.attempt(new Probe.Clock()),
-                    (rest, clock) -> new Rest(rest.corosync(), rest.files(), clock)),
-            (first, rest) ->
-                    new MemberState(first.membership(), first.count(), rest.corosync(), rest.files(), rest.clock()));
+                    Probe.both(Probe.attempt(RunningCorosync.PROBE), Probe.attempt(ClusterFiles.PROBE), Map::entry),
+                    Probe.both(Probe.attempt(new Probe.Clock()), Probe.attempt(SystemState.PROBE), Map::entry),
+                    (cluster, node) -> new Rest(cluster.getKey(), cluster.getValue(), node.getKey(), node.getValue())),
+            (first, rest) -> new MemberState(
+                    first.getKey(), first.getValue(), rest.corosync(), rest.files(), rest.clock(), rest.system()));
 
-    private record Rest(Reading<RunningCorosync> corosync, Reading<ClusterFiles> files, Reading<ClockOffset> clock) {}
+    private record Rest(
+            Reading<RunningCorosync> corosync,
+            Reading<ClusterFiles> files,
+            Reading<ClockOffset> clock,
+            Reading<SystemState> system) {}
 
     /** The member's name in its cluster. */
     public String name() {

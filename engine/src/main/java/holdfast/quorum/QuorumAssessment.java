@@ -5,6 +5,7 @@ import holdfast.probe.Reading;
 import holdfast.proxmox.CorosyncConf;
 import holdfast.proxmox.HighAvailability;
 import holdfast.proxmox.RunningCorosync;
+import holdfast.proxmox.SystemState;
 import holdfast.quorum.Answer.Decision;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -45,10 +47,17 @@ public final class QuorumAssessment {
     /**
      * Why a member must not be touched now, by its own word alone: what is wrong with its quorum, its {@code /etc/pve}
      * or its configuration, or that the others would not survive its loss. Empty when it may be touched.
+     *
+     * @param peers the other members' states by name; one that is shutting down or booting counts as absent
      */
-    public static Optional<String> against(MemberState member) {
-        Optional<String> shut = againstWriting(member);
-        return shut.isPresent() ? shut : againstLosing(member);
+    public static Optional<String> against(MemberState member, Map<String, SystemState> peers) {
+        return againstWriting(member).or(() -> shuttingDown(member)).or(() -> againstLosing(member, peers));
+    }
+
+    private static Optional<String> shuttingDown(MemberState member) {
+        return member.system().equals(Reading.known(SystemState.STOPPING))
+                ? Optional.of("this node is shutting down")
+                : Optional.empty();
     }
 
     /**
@@ -77,17 +86,18 @@ public final class QuorumAssessment {
      * a healthy cluster of two may have it. Where a vote is missing already nobody knows why, and perhaps the change before
      * this one took it: then it is as careful as {@link #against}.
      */
-    public static Optional<String> againstReloading(MemberState member) {
-        Optional<String> shut = againstWriting(member);
+    public static Optional<String> againstReloading(MemberState member, Map<String, SystemState> peers) {
+        Optional<String> shut = againstWriting(member).or(() -> shuttingDown(member));
         if (shut.isPresent()) {
             return shut;
         }
-        boolean complete =
-                member.votes() instanceof Reading.Known<Votes>(var votes) && votes.total() >= votes.configured();
-        return complete ? Optional.empty() : againstLosing(member);
+        boolean complete = member.votes() instanceof Reading.Known<Votes>(var votes)
+                && votes.total() >= votes.configured()
+                && peers.values().stream().allMatch(SystemState.RUNNING::equals);
+        return complete ? Optional.empty() : againstLosing(member, peers);
     }
 
-    private static Optional<String> againstLosing(MemberState member) {
+    private static Optional<String> againstLosing(MemberState member, Map<String, SystemState> peers) {
         return switch (member.votes()) {
             case Reading.Unknown<Votes>(var why) ->
                 Optional.of("it is not known what the cluster would survive: " + why);
@@ -101,12 +111,26 @@ public final class QuorumAssessment {
                 if (own.isEmpty()) {
                     yield Optional.of("corosync does not tell which vote is this node's own");
                 }
-                Forecast forecast = votes.forOthers(Set.of(own.getAsInt()));
+                Set<Integer> lost = new TreeSet<>(Set.of(own.getAsInt()));
+                StringBuilder transitions = new StringBuilder();
+                for (Votes.Voter voter : votes.present()) {
+                    SystemState state = peers.getOrDefault(voter.name(), SystemState.RUNNING);
+                    if (state != SystemState.RUNNING) {
+                        lost.add(voter.id());
+                        transitions.append("; ").append(countsAsAbsent(voter.name(), state));
+                    }
+                }
+                Forecast forecast = votes.forOthers(lost);
                 yield forecast.quorate()
                         ? Optional.empty()
-                        : Optional.of("losing this node would cost the cluster its quorum: " + forecast.because());
+                        : Optional.of("losing this node would cost the cluster its quorum: " + forecast.because()
+                                + transitions);
             }
         };
+    }
+
+    private static String countsAsAbsent(String member, SystemState state) {
+        return "%s is %s and counts as absent".formatted(member, state.description());
     }
 
     private Answer answer() {
@@ -131,6 +155,7 @@ public final class QuorumAssessment {
                 forecast = forecast(votes, arithmetic);
             }
             absent(votes);
+            transitions(forecast);
             cluster.former().forEach(former -> notes.add(former.words()));
             cluster.asked()
                     .forEach(view -> view.aliases()
@@ -245,7 +270,9 @@ public final class QuorumAssessment {
         List<Absence> absences = cluster.referenceMember()
                 .map(responder -> Absence.of(cluster, responder, question.without()))
                 .orElse(List.of());
-        next.addAll(Absence.remedies(absences));
+        boolean quorate =
+                cluster.responding().stream().anyMatch(member -> member.count().quorate());
+        next.addAll(Absence.remedies(absences, quorate));
         if (missingTold) {
             return "";
         }
@@ -499,8 +526,10 @@ public final class QuorumAssessment {
         if (votes.isEmpty()) {
             return Optional.empty();
         }
-        Forecast forecast = votes.get().forOthers(question.without());
-        String sentence = "without %s: %s".formatted(namesOf(question.without()), forecast.because());
+        Set<Integer> lost = new TreeSet<>(question.without());
+        lost.addAll(cluster.inTransition().keySet());
+        Forecast forecast = votes.get().forOthers(lost);
+        String sentence = "without %s: %s".formatted(namesOf(lost), forecast.because());
         if (forecast.quorate()) {
             arithmetic.add(sentence);
             if (votes.get().rules().waitForAll()) {
@@ -512,6 +541,32 @@ public final class QuorumAssessment {
             room(votes);
         }
         return Optional.of(forecast);
+    }
+
+    /** A member that is shutting down or booting has a vote, but must not be relied on when another one is taken down. */
+    private void transitions(Optional<Forecast> forecast) {
+        boolean decides = question.allPresent() || !question.without().isEmpty();
+        boolean forbids = question.allPresent()
+                || forecast.filter(left -> !left.quorate()).isPresent();
+        Map<Integer, SystemState> others = new TreeMap<>(cluster.inTransition());
+        others.keySet().removeAll(question.without());
+        others.forEach((id, state) -> {
+            String name = namesOf(Set.of(id));
+            if (forbids) {
+                against.add(countsAsAbsent(name, state));
+                next.add("wait until %s is up (--wait 15m); to list its pending jobs, on %s: systemctl list-jobs"
+                        .formatted(name, name));
+            } else {
+                notes.add(decides ? countsAsAbsent(name, state) : "%s is %s".formatted(name, state.description()));
+            }
+        });
+        for (ClusterState.RespondingMember member : staying()) {
+            if (decides && member.state().system() instanceof Reading.Unknown<SystemState>(var why)) {
+                unknown.add(
+                        "could not determine whether %s is shutting down or booting: %s".formatted(member.node(), why));
+                next.add("on %s: systemctl is-system-running".formatted(member.node()));
+            }
+        }
     }
 
     // ------------------------------------------------------------------ what is worth knowing
@@ -622,6 +677,10 @@ public final class QuorumAssessment {
                         notes.add("HA's view of %s: %s".formatted(node, state));
                     }
                 });
+                cluster.names().values().stream()
+                        .filter(ha::inMaintenance)
+                        .forEach(node -> notes.add(
+                                "%s is in HA maintenance mode: it keeps its vote and takes no guests".formatted(node)));
                 // Without quorum every armed watchdog goes off, on the survivors too.
                 if (forecast.isPresent() && !forecast.get().quorate() && votes.isPresent()) {
                     List<String> armed = votes.get().present().stream()

@@ -6,23 +6,27 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.CephDaemons;
+import holdfast.proxmox.CephStatus;
 import holdfast.proxmox.MemberLoad;
 import holdfast.quorum.Answer.Decision;
+import holdfast.quorum.CephCondition;
 import holdfast.quorum.CephLoss;
+import holdfast.quorum.ClusterState;
 import holdfast.session.RootSession;
 import holdfast.session.Sessions;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Asks Ceph whether it can go on without the members that are about to be lost: on one that stays, and only where they run
- * daemons of it and nothing else forbids the loss already.
+ * Asks Ceph whether its monitors have quorum, and whether it can go on without the members that are about to be lost. It is
+ * queried on a member that stays, and only if nothing else forbids the loss already.
  */
 public final class CephPoll {
 
@@ -40,52 +44,43 @@ public final class CephPoll {
         long start = System.nanoTime();
         List<QuorumRun.Answered> answers = new ArrayList<>();
         for (QuorumRun.Answered answered : run.clusters()) {
-            answers.add(
-                    answered.decision() == Decision.NO_GO
-                            ? answered
-                            : ask(answered).map(answered::with).orElse(answered));
+            answers.add(answered.decision() == Decision.NO_GO ? answered : ask(answered));
         }
         return run.with(answers, run.millis() + (System.nanoTime() - start) / 1_000_000);
     }
 
-    private Optional<CephLoss> ask(QuorumRun.Answered answered) {
-        Set<String> running = new HashSet<>();
-        boolean concerned = false;
-        for (int id : answered.lost()) {
-            Optional<MemberLoad> load = load(answered, id);
-            load.ifPresent(known -> running.addAll(known.cephRunning()));
-            // Of a member that did not tell, Ceph's own list does.
-            concerned |= load.map(known -> !known.cephDaemons().isEmpty())
-                    .orElseGet(() -> answered.cluster().loads().keySet().stream()
-                            .flatMap(other -> load(answered, other).stream())
-                            .anyMatch(MemberLoad::hasCeph));
-        }
-        if (!concerned) {
+    private QuorumRun.Answered ask(QuorumRun.Answered answered) {
+        List<MemberLoad> loads = answered.cluster().loads().keySet().stream()
+                .flatMap(id -> load(answered, id).stream())
+                .toList();
+        if (loads.isEmpty()) {
             // Where no member tells what it carries, there may be a Ceph all the same.
-            boolean told = answered.cluster().loads().keySet().stream()
-                    .anyMatch(id -> load(answered, id).isPresent());
-            return told || answered.cluster().loads().isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(CephLoss.unknown("the members", "none of them told whether it runs Ceph's daemons"));
+            return answered.lost().isEmpty() || answered.cluster().loads().isEmpty()
+                    ? answered
+                    : answered.with(
+                            CephLoss.unknown("the members", "none of them told whether it runs Ceph's daemons"));
         }
-        Optional<Assignment> asked = asked(answered);
-        if (asked.isEmpty()) {
-            return Optional.of(CephLoss.unknown("a member that runs Ceph", "no member that has it could be asked"));
+        // Of a member that did not tell, Ceph's own list does.
+        boolean losesDaemons = answered.lost().stream()
+                .anyMatch(id -> load(answered, id)
+                        .map(known -> !known.cephDaemons().isEmpty())
+                        .orElseGet(() -> loads.stream().anyMatch(MemberLoad::hasCeph)));
+        boolean hasMonitors = loads.stream()
+                .anyMatch(load ->
+                        load.cephConfigured() && load.cephDaemons().stream().anyMatch(name -> name.startsWith("mon.")));
+        if (!losesDaemons && !hasMonitors) {
+            return answered;
         }
-        return Optional.of(ask(asked.get(), hosts(answered), running));
+        return asked(answered)
+                .map(member -> ask(member, answered, losesDaemons))
+                .orElseGet(() -> answered.with(
+                        CephLoss.unknown("a member that runs Ceph", "no member that has it could be asked")));
     }
 
     private static Optional<MemberLoad> load(QuorumRun.Answered answered, int id) {
         return answered.cluster().loads().get(id) instanceof Reading.Known<MemberLoad>(var load)
                 ? Optional.of(load)
                 : Optional.empty();
-    }
-
-    private static List<String> hosts(QuorumRun.Answered answered) {
-        Map<Integer, String> names = answered.cluster().state().names();
-        return answered.lost().stream()
-                .map(id -> CephDaemons.host(names.getOrDefault(id, "")))
-                .toList();
     }
 
     /** One that stays and runs daemons, else one that stays and has the configuration, else one that goes. */
@@ -110,22 +105,64 @@ public final class CephPoll {
                 .findFirst();
     }
 
-    private CephLoss ask(Assignment asked, List<String> hosts, Set<String> running) {
+    private QuorumRun.Answered ask(Assignment asked, QuorumRun.Answered answered, boolean losesDaemons) {
         String node = asked.target().name();
+        Reading<CephStatus> status;
+        Optional<CephLoss> loss = Optional.empty();
         try (RootSession session = sessions.open(asked.target())) {
-            return switch (CephDaemons.BY_HOST.read(
-                    session.read(CephDaemons.BY_HOST.commands().toList()))) {
-                case Reading.Unknown<Map<String, CephDaemons>>(var why) -> CephLoss.unknown(node, why);
-                case Reading.Known<Map<String, CephDaemons>>(var all) -> {
-                    CephDaemons lost = hosts.stream()
-                            .flatMap(host -> Optional.ofNullable(all.get(host)).stream())
-                            .reduce(new CephDaemons(Map.of()), CephDaemons::and);
-                    yield CephLoss.of(node, lost, running, words(session, lost));
-                }
-            };
+            Source source = session.read(Stream.concat(
+                            CephStatus.PROBE.commands(), losesDaemons ? CephDaemons.BY_HOST.commands() : Stream.empty())
+                    .toList());
+            status = CephStatus.PROBE.read(source);
+            if (losesDaemons && status instanceof Reading.Known<CephStatus>(var known)) {
+                loss = Optional.of(
+                        switch (CephDaemons.BY_HOST.read(source)) {
+                            case Reading.Unknown<Map<String, CephDaemons>>(var why) -> CephLoss.unknown(node, why);
+                            case Reading.Known<Map<String, CephDaemons>>(var all) ->
+                                loss(session, node, answered, all, known);
+                        });
+            }
         } catch (NodeException e) {
-            return CephLoss.unknown(node, e.why());
+            status = new Reading.Unknown<>(e.why());
         }
+        if (losesDaemons && status instanceof Reading.Unknown<CephStatus>(var why)) {
+            loss = Optional.of(CephLoss.unknown(node, why));
+        }
+        List<Reading<MemberLoad>> loads = answered.cluster().state().names().keySet().stream()
+                .map(id -> answered.cluster().loads().getOrDefault(id, Reading.unknown("it was not asked")))
+                .toList();
+        return loss.map(answered::with).orElse(answered).with(new CephCondition(node, status, loads));
+    }
+
+    /** Ceph needs up to a minute to notice that a daemon is gone, so daemons that are down elsewhere are part of the query. */
+    private static CephLoss loss(
+            RootSession session,
+            String node,
+            QuorumRun.Answered answered,
+            Map<String, CephDaemons> byHost,
+            CephStatus status)
+            throws NodeException {
+        ClusterState state = answered.cluster().state();
+        CephDaemons none = new CephDaemons(Map.of());
+        CephDaemons lost = none;
+        CephDaemons down = none;
+        for (Map.Entry<Integer, String> member : state.names().entrySet()) {
+            CephDaemons listed = byHost.getOrDefault(CephDaemons.host(member.getValue()), none);
+            Optional<MemberLoad> load = load(answered, member.getKey());
+            if (answered.lost().contains(member.getKey())) {
+                lost = lost.and(listed);
+            } else if (state.inTransition().containsKey(member.getKey())
+                    || (load.isEmpty() && state.unseen().contains(member.getValue()))) {
+                down = down.and(listed);
+            } else if (load.isPresent()) {
+                down = down.and(listed.matching(load.get().cephStopped()::contains));
+            }
+        }
+        Set<String> running = answered.lost().stream()
+                .flatMap(id -> load(answered, id).stream())
+                .flatMap(load -> load.cephRunning().stream())
+                .collect(Collectors.toSet());
+        return CephLoss.of(node, lost, down, running, words(session, lost.and(down.ofTypesIn(lost))), status);
     }
 
     /** All kinds of daemons at once, each with all members' together. */

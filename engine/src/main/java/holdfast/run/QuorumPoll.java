@@ -48,7 +48,6 @@ public final class QuorumPoll {
     private final Sessions sessions;
     private final int forks;
     private final boolean passwordLogin;
-    private final boolean loads;
     private final List<ProbeCommand> commands;
     private final Progress progress;
 
@@ -65,18 +64,13 @@ public final class QuorumPoll {
     /**
      * @param forks how many nodes are asked at the same time, at least 1
      * @param passwordLogin whether passwords are tried to log in
-     * @param loads whether they are asked what they carry for the cluster, too
      * @param progress told each node's phases
      */
-    public QuorumPoll(Sessions sessions, int forks, boolean passwordLogin, boolean loads, Progress progress) {
+    public QuorumPoll(Sessions sessions, int forks, boolean passwordLogin, Progress progress) {
         this.sessions = sessions;
         this.forks = forks;
         this.passwordLogin = passwordLogin;
-        this.loads = loads;
-        this.commands = Stream.of(
-                        MemberState.PROBE.commands(),
-                        Machine.PROBE.commands(),
-                        loads ? MemberLoad.PROBE.commands() : Stream.<ProbeCommand>empty())
+        this.commands = Stream.of(MemberState.PROBE.commands(), Machine.PROBE.commands(), MemberLoad.PROBE.commands())
                 .flatMap(of -> of)
                 .distinct()
                 .toList();
@@ -103,7 +97,7 @@ public final class QuorumPoll {
      * @param id the SHA-256 of its CA certificate; empty when no member could read that
      * @param policy what is right for it: its first member's
      * @param state what its members say
-     * @param loads what those that were asked carry, by their ids; empty where that was not asked
+     * @param loads what those that were asked carry, by their ids
      */
     public record Polled(
             String name,
@@ -129,13 +123,11 @@ public final class QuorumPoll {
             Optional<Machine> machine,
             Silence silence) {
 
-        static Asked of(NodeReader.NodeReading reading, boolean loads) {
+        static Asked of(NodeReader.NodeReading reading) {
             return new Asked(
                     reading.assignment(),
                     reading.answers().then(done -> MemberState.PROBE.read(done.readings())),
-                    loads
-                            ? reading.answers().then(done -> MemberLoad.PROBE.read(done.readings()))
-                            : Reading.unknown("it was not asked"),
+                    reading.answers().then(done -> MemberLoad.PROBE.read(done.readings())),
                     Machine.of(reading.assignment().target(), reading.answers()),
                     reading.loginHung()
                             ? Silence.LOGIN_HANGS
@@ -261,11 +253,9 @@ public final class QuorumPoll {
                     .toList();
             ClusterState state = new ClusterState(views);
             Map<Integer, Reading<MemberLoad>> carried = new HashMap<>();
-            if (loads) {
-                asked.stream()
-                        .filter(node -> group.members().contains(node) || silent.isIn(index, node.name()))
-                        .forEach(node -> state.idOf(node.name()).ifPresent(id -> carried.put(id, node.load())));
-            }
+            asked.stream()
+                    .filter(node -> group.members().contains(node) || silent.isIn(index, node.name()))
+                    .forEach(node -> state.idOf(node.name()).ifPresent(id -> carried.put(id, node.load())));
             clusters.add(new Polled(
                     group.name(),
                     group.id(),
@@ -316,7 +306,7 @@ public final class QuorumPoll {
     }
 
     private Asked answer(NodeReader.NodeReading reading, @Nullable Refusal before, Instant now) {
-        Asked answer = Asked.of(reading, loads);
+        Asked answer = Asked.of(reading);
         Optional<Phase> refusedIn = reading.trouble()
                 .map(NodeResult.Trouble::phase)
                 .filter(phase -> phase == Phase.AUTHENTICATE || phase == Phase.BECOME);
@@ -363,7 +353,7 @@ public final class QuorumPoll {
     /** The nodes that have not answered, and that belong to a cluster of which enough members have. */
     private static List<String> dispensable(List<Assignment> due, List<NodeReader.NodeReading> spoken) {
         Map<String, Asked> answers = new HashMap<>();
-        spoken.forEach(reading -> answers.put(reading.assignment().target().name(), Asked.of(reading, false)));
+        spoken.forEach(reading -> answers.put(reading.assignment().target().name(), Asked.of(reading)));
         Placing placing = Placing.of(due.stream()
                 .map(assignment -> answers.getOrDefault(
                         assignment.target().name(),

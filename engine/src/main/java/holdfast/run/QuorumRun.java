@@ -1,9 +1,11 @@
 package holdfast.run;
 
 import holdfast.probe.Reading;
+import holdfast.proxmox.HighAvailability;
 import holdfast.proxmox.MemberLoad;
 import holdfast.quorum.Answer;
 import holdfast.quorum.Answer.Decision;
+import holdfast.quorum.CephCondition;
 import holdfast.quorum.CephLoss;
 import holdfast.quorum.ClusterState;
 import holdfast.quorum.Headroom;
@@ -79,11 +81,16 @@ public record QuorumRun(
         Answered with(CephLoss word) {
             return new Answered(
                     cluster,
-                    answer.and(word.decision(), word.reasons(), word.next()),
+                    answer.and(word.decision(), word.reasons(), word.next()).noting(word.notes()),
                     lost,
                     order,
                     headroom,
                     Optional.of(word));
+        }
+
+        /** The same with Ceph's overall state. */
+        Answered with(CephCondition condition) {
+            return new Answered(cluster, condition.addTo(answer), lost, order, headroom, ceph);
         }
 
         /** The answer, the order's included. */
@@ -278,6 +285,21 @@ public record QuorumRun(
                         .put(name, cluster.loads().getOrDefault(id, Reading.unknown("it was not asked")));
             }
         });
-        return Headroom.of(going, staying);
+        Map<String, String> excluded = new LinkedHashMap<>();
+        switch (cluster.state().highAvailability()) {
+            case Reading.Known<HighAvailability>(var ha) ->
+                staying.keySet().stream()
+                        .filter(ha::inMaintenance)
+                        .forEach(name -> excluded.put(name, "in HA maintenance mode"));
+            // Any of them may be in maintenance mode.
+            case Reading.Unknown<HighAvailability>(var why) ->
+                staying.replaceAll((name, load) -> new Reading.Unknown<>(why));
+        }
+        cluster.state().inTransition().forEach((id, state) -> {
+            if (!lost.contains(id)) {
+                excluded.put(cluster.state().names().getOrDefault(id, ""), state.description());
+            }
+        });
+        return Headroom.of(going, staying, excluded);
     }
 }

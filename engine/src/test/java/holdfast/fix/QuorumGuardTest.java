@@ -20,6 +20,7 @@ final class QuorumGuardTest {
     private static FakeSource standalone() {
         return new FakeSource()
                 .answers("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
+                .answers("node.system-state", "running\n")
                 .answers("cluster.members", STANDALONE)
                 .fails("cluster.quorum", 1, "Cannot initialize CMAP service")
                 .fails("cluster.corosync", 1, "Cannot initialize CMAP service")
@@ -124,6 +125,8 @@ final class QuorumGuardTest {
                 .answers(
                         "cluster.members",
                         "{\n\"nodename\": \"a\",\n\"version\": 3,\n\"cluster\": { \"name\": \"c\", \"version\": 0, \"nodes\": 2, \"quorate\": 1 },\n\"nodelist\": {\n  \"a\": { \"id\": 1, \"online\": 1}\n  }\n}\n")
+                .answers("node.system-state", "running\n")
+                .answers("cluster.peer-states", finished())
                 .answers("cluster.quorum", """
                         Nodes:            2
                         Ring ID:          1.5
@@ -203,5 +206,34 @@ final class QuorumGuardTest {
                                 QuorumGuard.Stake.MEMBER)
                         .orElseThrow())
                 .contains("does not tell which vote is this node's own");
+    }
+
+    @Test
+    void peerThatIsShuttingDownOrBootingCountsAsAbsent() {
+        for (QuorumGuard.Stake stake : new QuorumGuard.Stake[] {QuorumGuard.Stake.MEMBER, QuorumGuard.Stake.SERVICE}) {
+            assertThat(QuorumGuard.blocked(withPeer("Authorized use only\nstopping\n", 1), stake)
+                            .orElse("open"))
+                    .endsWith("1 of 3 votes would be left, 2 are needed; pve3 is shutting down and counts as absent");
+            assertThat(QuorumGuard.blocked(withPeer("starting\n", 1), stake)).isPresent();
+            assertThat(QuorumGuard.blocked(withPeer("degraded\n", 1), stake)).isEmpty();
+            assertThat(QuorumGuard.blocked(withPeer("Host key verification failed.\n", 255), stake))
+                    .isEmpty();
+        }
+        assertThat(QuorumGuard.blocked(withPeer("stopping\n", 1), QuorumGuard.Stake.NOTHING))
+                .isEmpty();
+    }
+
+    private static FakeSource withPeer(String output, int exit) {
+        return RecordedMember.of("quorate", "pve1")
+                .answers(
+                        "cluster.peer-states",
+                        section("peer pve2", "running\n") + section("peer pve3", output, exit) + finished());
+    }
+
+    @Test
+    void nodeThatIsShuttingDownIsNotChanged() {
+        FakeSource source =
+                RecordedMember.of("quorate", "pve1").gives("node.system-state", new Output(1, "stopping\n", ""));
+        assertThat(QuorumGuard.blocked(source, QuorumGuard.Stake.SERVICE)).contains("this node is shutting down");
     }
 }

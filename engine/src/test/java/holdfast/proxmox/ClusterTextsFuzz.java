@@ -4,6 +4,7 @@ import static holdfast.testkit.Fuzzing.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.testkit.Fuzzing;
+import java.util.Set;
 
 /** Any file of {@code /etc/pve} is read or refused: sections, a guest's configuration, JSON. */
 public final class ClusterTextsFuzz {
@@ -20,7 +21,7 @@ public final class ClusterTextsFuzz {
                     section.flag("disable");
                     section.list("nodes");
                 }));
-        Fuzzing.unlessRefused(() -> GuestConfig.parse("vm:100", text))
+        Fuzzing.unlessRefused(() -> GuestConfig.parse("vm:100", text, Set.of()))
                 .ifPresent(guest -> require(
                         guest.leastMemory() >= 0 && guest.leastMemory() <= guest.memory(),
                         "no guest needs more than it may take"));

@@ -2,6 +2,7 @@ package holdfast.proxmox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class GuestConfigTest {
@@ -20,7 +21,7 @@ final class GuestConfigTest {
                 ide2: none,media=cdrom
                 ide3: local-lvm:vm-100-cloudinit,media=cdrom
                 virtio1: file=nas:100/vm-100-disk-2.qcow2,size=1G
-                """);
+                """, Set.of());
         assertThat(guest.memory()).isEqualTo(4096 * MIB);
         assertThat(guest.leastMemory()).isEqualTo(1024 * MIB);
         assertThat(guest.bridges()).containsExactlyInAnyOrder("vmbr0", "vmbr1");
@@ -30,8 +31,8 @@ final class GuestConfigTest {
 
     @Test
     void memoryIsHalfAGibibyteWhereNobodySaidMore() {
-        assertThat(GuestConfig.parse("vm:1", "").memory()).isEqualTo(512 * MIB);
-        GuestConfig current = GuestConfig.parse("vm:1", "memory: current=8192\nballoon: 0\n");
+        assertThat(GuestConfig.parse("vm:1", "", Set.of()).memory()).isEqualTo(512 * MIB);
+        GuestConfig current = GuestConfig.parse("vm:1", "memory: current=8192\nballoon: 0\n", Set.of());
         assertThat(current.memory()).isEqualTo(8192 * MIB);
         assertThat(current.leastMemory()).isEqualTo(8192 * MIB);
     }
@@ -47,7 +48,7 @@ final class GuestConfigTest {
                 serial1: /dev/ttyS0
                 virtiofs0: dirid=shared-data
                 scsi1: /dev/disk/by-id/ata-1,size=1G
-                """);
+                """, Set.of());
         assertThat(guest.devices()).containsExactlyInAnyOrder("hostpci0", "usb0", "serial1");
         assertThat(guest.mappings()).containsExactlyInAnyOrder("gpu", "shared-data");
         assertThat(guest.storages()).containsExactly("/dev/disk/by-id/ata-1");
@@ -62,7 +63,7 @@ final class GuestConfigTest {
                 mp0: /srv/media,mp=/media
                 mp1: /mnt/pve/nas/x,mp=/x,shared=1
                 dev0: /dev/dri/renderD128
-                """);
+                """, Set.of());
         assertThat(guest.storages()).containsExactlyInAnyOrder("zfs", "/srv/media");
         assertThat(guest.bridges()).containsExactly("vmbr0");
         assertThat(guest.devices()).containsExactly("dev0");

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.probe.Reading;
 import holdfast.proxmox.CephDaemons;
 import holdfast.proxmox.CephDaemons.Word;
+import holdfast.proxmox.CephStatus;
 import holdfast.quorum.Answer.Decision;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -14,12 +16,20 @@ final class CephLossTest {
 
     private static final CephDaemons LOST =
             new CephDaemons(Map.of(CephDaemons.Type.MON, Set.of("pve2"), CephDaemons.Type.OSD, Set.of("2", "3")));
+    private static final CephDaemons NONE = new CephDaemons(Map.of());
+    private static final CephStatus HEALTHY = new CephStatus("HEALTH_OK", List.of(), List.of());
     private static final Reading<Word> YES = Reading.known(new Word(true, "yes"));
     private static final Reading<Word> NO = Reading.known(new Word(false, "93 PGs would become offline"));
     private static final Reading<Word> SILENT = Reading.unknown("RADOS timed out");
 
     private static CephLoss loss(Reading<Word> mon, Reading<Word> osd, String... running) {
-        return CephLoss.of("pve1", LOST, Set.of(running), Map.of(CephDaemons.Type.MON, mon, CephDaemons.Type.OSD, osd));
+        return CephLoss.of(
+                "pve1",
+                LOST,
+                NONE,
+                Set.of(running),
+                Map.of(CephDaemons.Type.MON, mon, CephDaemons.Type.OSD, osd),
+                HEALTHY);
     }
 
     @Test
@@ -45,14 +55,14 @@ final class CephLossTest {
     @Test
     void aDaemonThatRunsThereAndIsNotListedThereWasNotAskedAbout() {
         assertThat(loss(YES, YES, "osd.2", "osd.9").decision()).isEqualTo(Decision.CANNOT_TELL);
-        CephLoss renamed = CephLoss.of("pve1", new CephDaemons(Map.of()), Set.of("osd.2"), Map.of());
+        CephLoss renamed = CephLoss.of("pve1", NONE, NONE, Set.of("osd.2"), Map.of(), HEALTHY);
         assertThat(renamed.decision()).isEqualTo(Decision.CANNOT_TELL);
         assertThat(renamed.next()).containsExactly("on pve1: ceph node ls");
     }
 
     @Test
     void directoriesThatNoDaemonUsesAnyMoreCostNothing() {
-        CephLoss none = CephLoss.of("pve1", new CephDaemons(Map.of()), Set.of(), Map.of());
+        CephLoss none = CephLoss.of("pve1", NONE, NONE, Set.of(), Map.of(), HEALTHY);
         assertThat(none.decision()).isEqualTo(Decision.GO);
         assertThat(none.reasons()).isEmpty();
     }

@@ -22,14 +22,17 @@ final class HeadroomTest {
 
     private final Map<String, String> files = new LinkedHashMap<>();
     private final Map<String, Reading<MemberLoad>> others = new LinkedHashMap<>();
+    private final Map<String, String> excluded = new LinkedHashMap<>();
 
     @BeforeEach
     void aClusterWithASharedAndALocalStorage() {
-        for (String file : new String[] {"resources", "groups", "rules", "replication"}) {
+        for (String file : new String[] {"resources", "groups", "rules", "replication", "synced"}) {
             files.put(file, "");
         }
         files.put("mappings", "gpu pve3\n");
-        files.put("storages", "nfs: nas\n\nlvmthin: local-lvm\n\nlvm: san\n\tshared 1\n\tnodes pve2,pve3\n");
+        files.put(
+                "storages",
+                "nfs: nas\n\nlvmthin: local-lvm\n\nzfspool: tank\n\nlvm: san\n\tshared 1\n\tnodes pve2,pve3\n");
     }
 
     /** @param guests a name and a configuration each */
@@ -51,7 +54,7 @@ final class HeadroomTest {
     }
 
     private Headroom without(String... guests) {
-        return Headroom.of(Map.of("pve2", load(0, "vmbr0", guests)), others);
+        return Headroom.of(Map.of("pve2", load(0, "vmbr0", guests)), others, excluded);
     }
 
     @Test
@@ -107,7 +110,8 @@ final class HeadroomTest {
         files.put("replication", "local: 1-0\n\ttarget pve3\n\nlocal: 2-0\n\ttarget pve3\n\tdisable\n");
         other("pve1", 8192);
         other("pve3", 8192);
-        String local = "scsi0: local-lvm:vm-1-disk-0\n";
+        files.put("synced", "1 pve3\n2 pve3\n");
+        String local = "scsi0: tank:vm-1-disk-0\n";
         assertThat(without("vm:1", local, "vm:2", local).stranded()).containsOnlyKeys("vm:2");
     }
 
@@ -158,7 +162,7 @@ final class HeadroomTest {
     @Test
     void guestsThatAreNotKnownAreNotTakenForNone() {
         other("pve1", 1024);
-        assertThat(Headroom.of(Map.of("pve2", Reading.unknown("no route")), others)
+        assertThat(Headroom.of(Map.of("pve2", Reading.unknown("no route")), others, excluded)
                         .reasons())
                 .containsExactly(
                         "whether the guests of pve2 could run elsewhere is not known: pve2 did not tell which run there");
@@ -176,7 +180,8 @@ final class HeadroomTest {
                                 "")));
         assertThat(half.then(load -> Reading.known(load.cephRunning())))
                 .isEqualTo(Reading.known(java.util.Set.of("osd.1")));
-        assertThat(Headroom.of(Map.of("pve2", half), others).decision()).isEqualTo(Decision.CANNOT_TELL);
+        assertThat(Headroom.of(Map.of("pve2", half), others, excluded).decision())
+                .isEqualTo(Decision.CANNOT_TELL);
     }
 
     @Test
@@ -192,5 +197,51 @@ final class HeadroomTest {
                                 + section("interfaces", "")
                                 + section("watchdog", "")));
         assertThat(load.then(MemberLoad::memory)).isEqualTo(Reading.known(1024L * 1024 + 4000));
+    }
+
+    @Test
+    void replicationJobWithoutRecentSuccessIsNoReplica() {
+        files.put("replication", "local: 1-0\n\ttarget pve3\n");
+        files.put("synced", "1 pve1\n11 pve3\n");
+        other("pve3", 8192);
+        Headroom never = without("vm:1", "scsi0: tank:vm-1-disk-0\n");
+        assertThat(never.reasons()).containsExactly("no other member has an up-to-date replica for vm:1");
+        assertThat(never.next().getFirst()).endsWith("pvesr status");
+    }
+
+    @Test
+    void onlyZfsDisksWithoutReplicateOffAreReplicated() {
+        files.put("replication", "local: 1-0\n\ttarget pve3\n");
+        files.put("synced", "1 pve3\n");
+        other("pve3", 8192);
+        for (String second :
+                new String[] {"local-lvm:vm-1-disk-1", "local:1/a.raw,replicate=0", "tank:vm-1-disk-1,replicate=0"}) {
+            assertThat(without("vm:1", "scsi0: tank:vm-1-disk-0\nscsi1: " + second + "\n")
+                            .decision())
+                    .as(second)
+                    .isEqualTo(Decision.NO_GO);
+        }
+    }
+
+    @Test
+    void localIsoImageIsToBeEjected() {
+        other("pve3", 8192);
+        Headroom iso = without("vm:1", "ide2: local:iso/debian.iso,media=cdrom\n" + NFS);
+        assertThat(iso.reasons()).containsExactly("no other member has the ISO image in local for vm:1");
+        assertThat(iso.next().getFirst()).endsWith("qm set '1' --ide2 none,media=cdrom");
+        assertThat(without("vm:1", "ide2: nas:iso/debian.iso,media=cdrom\nide3: none,media=cdrom\n")
+                        .decision())
+                .isEqualTo(Decision.GO);
+    }
+
+    @Test
+    void excludedMemberTakesNoGuests() {
+        other("pve3", 8192);
+        excluded.put("pve3", "in HA maintenance mode");
+        assertThat(without("vm:1", NFS).decision()).isEqualTo(Decision.NO_GO);
+        other("pve1", 256);
+        assertThat(without("vm:1", NFS).reasons()).contains("pve3 takes no guests: it is in HA maintenance mode");
+        other("pve1", 8192);
+        assertThat(without("vm:1", NFS).decision()).isEqualTo(Decision.GO);
     }
 }

@@ -80,7 +80,6 @@ final class QuorumPollTest {
                         refusing, sudoPassword ? Optional.of(Secret.of(new char[] {'x'})) : Optional.empty(), clock),
                 1,
                 passwordLogin,
-                false,
                 (node, reached) -> {});
         for (int i = 0; i < 720; i++) {
             QuorumPoll.Result result = poll.ask(nodes);

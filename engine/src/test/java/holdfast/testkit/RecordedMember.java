@@ -26,6 +26,8 @@ public final class RecordedMember {
         boolean quorate = quorum.contains("Quorate:          Yes");
         FakeSource source = new FakeSource()
                 .answers("cluster.corosync-conf", section("corosync.conf", conf) + section("nodename", name))
+                .answers("node.system-state", "running\n")
+                .answers("cluster.peer-states", finished())
                 .answers("cluster.members", members(conf, name, quorate))
                 .answers(
                         "cluster.files",

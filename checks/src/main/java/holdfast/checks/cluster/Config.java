@@ -39,8 +39,8 @@ public final class Config implements Check.OfCluster<MemberState> {
         return Probe.both(
                 Views.RUNNING,
                 Probe.attempt(ClusterFiles.PROBE),
-                (state, files) ->
-                        new MemberState(state.membership(), state.count(), state.corosync(), files, state.clock()));
+                (state, files) -> new MemberState(
+                        state.membership(), state.count(), state.corosync(), files, state.clock(), state.system()));
     }
 
     @Override

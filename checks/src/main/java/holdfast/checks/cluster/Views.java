@@ -50,7 +50,13 @@ final class Views {
     private Views() {}
 
     private static MemberState state(Membership membership, Reading<Quorum> count, Reading<RunningCorosync> corosync) {
-        return new MemberState(membership, count, corosync, Reading.unknown(NOT_ASKED), Reading.unknown(NOT_ASKED));
+        return new MemberState(
+                membership,
+                count,
+                corosync,
+                Reading.unknown(NOT_ASKED),
+                Reading.unknown(NOT_ASKED),
+                Reading.unknown(NOT_ASKED));
     }
 
     static ClusterState of(List<Member<MemberState>> members) {

@@ -94,7 +94,8 @@ public final class Votes implements Check.OfCluster<MemberState> {
             why.add("%s %s missing".formatted(String.join(", ", absent), absent.size() == 1 ? "is" : "are"));
             instead.add(
                     "switch the missing member on, or repair it; what ails it says, on it: systemctl status corosync pve-cluster; corosync-cfgtool -s");
-            instead.add("one that is gone for good is removed on another member: pvecm delnode NAME");
+            instead.add(
+                    "only if it will never return, and while the cluster is quorate, remove it on another member: pvecm delnode NAME");
         }
         if (!without.isEmpty()) {
             why.add("the QDevice's %s not counted on %s"

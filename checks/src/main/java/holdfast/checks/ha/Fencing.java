@@ -21,11 +21,14 @@ import holdfast.proxmox.HighAvailability;
 import holdfast.proxmox.MemberLoad;
 import holdfast.proxmox.Membership;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -43,6 +46,9 @@ import java.util.TreeSet;
             "pve-ha-manager src/watchdog-mux.c"
         })
 public final class Fencing implements Check.OfCluster<Fencing.Facts> {
+
+    private static final String MOVE =
+            "move the disks to a shared storage, or replicate them (ZFS only); or take the guest out of HA: ha-manager remove vm:ID";
 
     record Facts(Membership membership, MemberLoad load, Reading<HighAvailability> agents) {}
 
@@ -153,15 +159,21 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
         Set<String> names = new TreeSet<>();
         views.forEach(view -> names.addAll(view.facts().membership().memberNames()));
         Map<String, List<String>> bound = new LinkedHashMap<>();
+        Set<String> steps = new LinkedHashSet<>();
         for (View view : views) {
             for (GuestConfig guest : view.guests()) {
+                // The member that lacks the least shows what has to change.
+                Optional<Map<String, String>> least = names.stream()
+                        .filter(name -> !name.equals(view.name()))
+                        .map(name -> lacking(view, guest, name))
+                        .min(Comparator.<Map<String, String>>comparingInt(Map::size)
+                                .thenComparing(lacking -> lacking.containsValue(MOVE)));
                 if (view.placement().managed().contains(guest.id())
-                        && names.stream()
-                                .filter(name -> !name.equals(view.name()))
-                                .noneMatch(name -> guest.storages().stream()
-                                        .allMatch(storage -> view.placement().reaches(name, guest, storage)))) {
+                        && least.filter(Map::isEmpty).isEmpty()) {
+                    Map<String, String> lacking = least.orElse(Map.of("no other member", MOVE));
                     bound.computeIfAbsent(view.node(), node -> new ArrayList<>())
-                            .add("%s (%s)".formatted(guest.id(), String.join(", ", new TreeSet<>(guest.storages()))));
+                            .add("%s (%s)".formatted(guest.id(), String.join(", ", lacking.keySet())));
+                    steps.addAll(lacking.values());
                 }
             }
         }
@@ -171,18 +183,41 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
         List<String> all = bound.entrySet().stream()
                 .map(entry -> "%s on %s".formatted(String.join(", ", entry.getValue()), entry.getKey()))
                 .toList();
-        return Optional.of(
-                fail(
-                                "HA could not restart these elsewhere, no other member has their disks: %s",
-                                String.join("; ", all))
-                        .expected(
-                                "the disks of each of HA's guests on a storage that another member reaches, or replicated to one")
-                        .actual(String.join("; ", all))
-                        .evidence(evidence(views))
-                        .remedy(
-                                Remedy.refused(
-                                        "where a guest's disks lie is its owner's choice",
-                                        "move them to a shared storage, or replicate them to another member; or take the guest out of HA: ha-manager remove vm:ID")));
+        return Optional.of(fail(
+                        "HA could not restart these elsewhere, no other member has their disks: %s",
+                        String.join("; ", all))
+                .expected(
+                        "the disks of each of HA's guests on a storage that another member reaches, or replicated to one")
+                .actual(String.join("; ", all))
+                .evidence(evidence(views))
+                .remedy(Remedy.refused(
+                        "where a guest's disks lie is its owner's choice", steps.toArray(String[]::new))));
+    }
+
+    /** The volumes of a guest that another member cannot read, each with the advice for it. */
+    private static Map<String, String> lacking(View view, GuestConfig guest, String other) {
+        GuestPlacement placement = view.placement();
+        Map<String, String> lacking = new TreeMap<>();
+        for (String storage : guest.storages()) {
+            if (placement.reaches(other, guest, storage)) {
+                continue;
+            }
+            if (placement.replicates(other, guest, storage)) {
+                lacking.put(
+                        storage + ": no up-to-date replica",
+                        "check the replication jobs, on %s: pvesr status".formatted(view.node()));
+            } else {
+                lacking.put(storage, MOVE);
+            }
+        }
+        guest.images().forEach((drive, storage) -> {
+            if (!placement.shares(other, storage)) {
+                lacking.put(
+                        "ISO image in " + storage,
+                        "eject the ISO image, on %s: %s".formatted(view.node(), guest.eject(drive)));
+            }
+        });
+        return lacking;
     }
 
     private static List<String> evidence(List<View> views) {

@@ -39,6 +39,7 @@ final class FencingTest {
                                 + absent("groups")
                                 + absent("rules")
                                 + section("replication", replication)
+                                + section("synced", "100 pve3\n")
                                 + section("mappings", "")
                                 + section("guest vm:100", "scsi0: " + disk + ":vm-100-disk-0\n")
                                 + finished());
@@ -100,5 +101,20 @@ final class FencingTest {
                         member("pve1", MANAGED, "open\narmed\n", "nas", ""),
                         member("pve2", MANAGED, "open\n", "nas", "").fails("cluster.member-load", 124, ""))
                 .cannotTell("pve2");
+    }
+
+    @Test
+    void replicationJobThatNeverSucceededIsNoReplica() {
+        on("open\narmed\n", "tank", "local: 100-0\n\ttarget pve2\n")
+                .fails("vm:100 (tank: no up-to-date replica) on pve1")
+                .advising("pvesr status");
+        on("open\narmed\n", "local-lvm", "local: 100-0\n\ttarget pve3\n").fails("vm:100 (local-lvm) on pve1");
+    }
+
+    @Test
+    void localIsoImageIsNamedWithoutTheSharedStorage() {
+        on("open\narmed\n", "local:iso/debian.iso,media=cdrom\nscsi1: nas", "")
+                .fails("vm:100 (ISO image in local) on pve1")
+                .advising("qm set '100' --scsi0 none,media=cdrom");
     }
 }

@@ -90,7 +90,7 @@ public final class QuorumCommand implements Callable<Integer> {
     @Option(
             names = "--all-present",
             description =
-                    "NO-GO also while any other member is away: for rolling work, so that only one is down at a time")
+                    "NO-GO also while any other member is down, shutting down or still booting: for rolling work, so that only one is down at a time")
     private boolean allPresent;
 
     @Option(
@@ -136,8 +136,7 @@ public final class QuorumCommand implements Callable<Integer> {
         try (Connector connector = ssh.hastyConnector(screen, progress, notices);
                 LiveProgress live = progress.start(hosts.size())) {
             Sessions sessions = new Sessions(connector, sudoPassword, Clock.systemUTC());
-            QuorumPoll poll =
-                    new QuorumPoll(sessions, forks.visits(), ssh.askPassword, plan || !without.isEmpty(), live);
+            QuorumPoll poll = new QuorumPoll(sessions, forks.visits(), ssh.askPassword, live);
             CephPoll ceph = new CephPoll(sessions, nodes);
             run = patience.isPresent() ? untilGo(poll, ceph, nodes, patience.get(), notices) : ask(poll, ceph, nodes);
         }

@@ -346,6 +346,17 @@ final class FixTest extends OwnState {
         }
     }
 
+    @Test
+    void memberIsNotChangedWhileAnotherIsShuttingDown() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+            cluster.systemState(cluster.node(3), "stopping");
+            Map<String, String> before = configuration(cluster.node(1));
+            Invocation refused = fix(cluster, "--checks", "sshd.*", "-l", "pve1");
+            assertThat(refused.out().replaceAll("\\s+", " ")).contains("pve3 is shutting down and counts as absent");
+            assertThat(configuration(cluster.node(1))).isEqualTo(before);
+        }
+    }
+
     /** Neither of two can be spared, and sshd that reads its files anew takes none away. */
     @Test
     void aReloadNeedsNoVoteToSpare() throws IOException {

@@ -11,6 +11,7 @@ import holdfast.lab.embedded.PracticeNode;
 import holdfast.report.QuorumReport;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -68,7 +69,7 @@ final class LossTest {
                     .contains("Ceph can go on without mon.pve1, osd.0, osd.1, mds.pve1");
             assertThat(asked(cluster.node(1))).isEmpty();
             assertThat(asked(cluster.node(2)))
-                    .hasSize(4)
+                    .hasSize(6)
                     .anyMatch(call -> call.startsWith("node ls"))
                     .anyMatch(call -> call.startsWith("osd ok-to-stop 0 1 "));
             // Each of them alone could go.
@@ -132,7 +133,68 @@ final class LossTest {
             assertThat(said(cluster, 0, "--all-present")).doesNotContain("Ceph");
             // The votes forbid it: nothing is asked beside them.
             assertThat(said(cluster, 1, "--without", "pve1,pve2")).doesNotContain("Ceph");
-            assertThat(cluster.nodes()).allMatch(node -> asked(node).isEmpty());
+            assertThat(cluster.nodes()).flatMap(LossTest::asked).noneMatch(call -> call.contains("ok-to-stop"));
+        }
+    }
+
+    @Test
+    void daemonThatJustStoppedElsewhereCountsBeforeCephNotices() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3).ceph().crashCeph("osd.4", "mon.pve3")) {
+            assertThat(said(cluster, 1, "--without", "pve2"))
+                    .contains(
+                            "also counted as down, on other members: osd.4", "not enough monitors would be available");
+            assertThat(said(cluster, 0, "--without", "pve3")).contains("Ceph can go on");
+        }
+    }
+
+    @Test
+    void monitorsWithoutQuorumAreNoGoForEveryQuestion() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3).ceph().stopCeph("mon.pve2", "mon.pve3")) {
+            assertThat(said(cluster, 1)).contains("Ceph's monitors have no quorum; not running: mon.pve2, mon.pve3");
+            assertThat(said(cluster, 1, "--without", "pve3")).contains("Ceph's monitors have no quorum");
+        }
+    }
+
+    @Test
+    void poolSizesAndFlagsAreNamed() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3).ceph().share("/state/ceph.pools", "vm 2 2\n")) {
+            assertThat(said(cluster, 1, "--without", "pve2"))
+                    .contains("Ceph pool vm has size 2 and min_size 2", "pveceph pool set 'vm' --size 3")
+                    .doesNotContain("ceph health detail");
+            cluster.share("/state/ceph.pools", "vm 2 1\n").share("/state/ceph.flags", "noout\n");
+            assertThat(said(cluster, 0, "--without", "pve2"))
+                    .contains(
+                            "! Ceph pool vm has size 2: only one replica is left",
+                            "! Ceph reports HEALTH_WARN: noout flag(s) set");
+        }
+    }
+
+    // ------------------------------------------------------------------ members that shut down or boot
+
+    @Test
+    void memberThatIsShuttingDownOrBootingCountsAsAbsent() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+            cluster.systemState(cluster.node(3), "stopping");
+            assertThat(said(cluster, 1, "--without", "pve2"))
+                    .contains("1 of 3 votes would be left", "pve3 is shutting down and counts as absent");
+            assertThat(said(cluster, 0)).contains("! pve3 is shutting down");
+            said(cluster, 0, "--without", "pve3");
+            cluster.systemState(cluster.node(3), "starting");
+            assertThat(said(cluster, 1, "--all-present")).contains("pve3 is still booting", "systemctl list-jobs");
+            cluster.systemState(cluster.node(3), "unknown");
+            assertThat(said(cluster, 3, "--without", "pve2"))
+                    .contains("could not determine whether pve3 is shutting down");
+            cluster.systemState(cluster.node(3), "degraded");
+            said(cluster, 0, "--without", "pve2", "--all-present");
+        }
+    }
+
+    @Test
+    void cephDaemonsOfAMemberThatIsShuttingDownCountAsDown() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(5).ceph()) {
+            cluster.systemState(cluster.node(5), "stopping");
+            assertThat(said(cluster, 1, "--without", "pve4"))
+                    .contains("also counted as down, on other members: osd.8, osd.9");
         }
     }
 
@@ -178,6 +240,42 @@ final class LossTest {
             assertThat(headroom.get("decision").asString()).isEqualTo("no-go");
             assertThat(headroom.get("neededBytes").asLong()).isEqualTo(16L << 30);
             assertThat(headroom.get("stranded").get(0).get("guest").asString()).isEqualTo("vm:201");
+        }
+    }
+
+    @Test
+    void memberInHaMaintenanceKeepsItsVoteAndTakesNoGuests() throws IOException {
+        try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
+            runs(cluster.node(2), 200, "scsi0: nas:200/disk.qcow2\n");
+            cluster.share(
+                    "/etc/pve/ha/rules.cfg", "node-affinity: a\n\tnodes pve2,pve3\n\tresources vm:200\n\tstrict 1\n");
+            for (String state : List.of("maintenance", "online")) {
+                cluster.share("/etc/pve/ha/manager_status", """
+                        {"node_request":{"pve3":{"maintenance":1}},"node_status":{"pve1":"online","pve2":"online","pve3":"%s"}}
+                        """.formatted(state));
+                assertThat(said(cluster, 1, "--without", "pve2", "--guests", "--all-present"))
+                        .contains("pve3 takes no guests: it is in HA maintenance mode");
+            }
+            assertThat(said(cluster, 0, "--without", "pve2", "--all-present"))
+                    .contains("2 of 3 votes would be left", "! pve3 is in HA maintenance mode");
+        }
+    }
+
+    @Test
+    void replicaCountsOnlyAfterARecentSuccessfulRun() throws IOException {
+        try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
+            cluster.share("/etc/pve/storage.cfg", "zfspool: tank\n\tpool tank\n")
+                    .share("/etc/pve/replication.cfg", "local: 200-0\n\ttarget pve1\n");
+            runs(cluster.node(2), 200, "scsi0: tank:vm-200-disk-0\n");
+            long now = Instant.now().getEpochSecond();
+            for (long[] run : new long[][] {{0, 2, 1}, {now - 60, 1, 1}, {now - 3 * 86_400, 0, 1}, {now - 60, 0, 0}}) {
+                cluster.node(2)
+                        .file(
+                                "/var/lib/pve-manager/pve-replication-state.json",
+                                "{\"200\":{\"local/pve1\":{\"last_sync\":%d,\"fail_count\":%d}}}"
+                                        .formatted(run[0], run[1]));
+                said(cluster, (int) run[2], "--without", "pve2", "--guests");
+            }
         }
     }
 

@@ -370,6 +370,7 @@ public final class PracticeCluster implements AutoCloseable {
             for (String daemon : daemons) {
                 nodes.get(i)
                         .file("/run/ceph/ceph-" + daemon + ".asok", "")
+                        .file("/proc/net/unix", nodes.get(i).read("/proc/net/unix") + cephSocket(daemon))
                         .file("/var/lib/ceph/" + daemon.replaceFirst("\\.", "/ceph-") + "/keyring", "");
             }
             hosts.append(name).append(' ').append(String.join(" ", daemons)).append('\n');
@@ -379,7 +380,27 @@ public final class PracticeCluster implements AutoCloseable {
 
     /** These daemons of Ceph, such as {@code osd.3}, have stopped, and their copies are not made anew yet. */
     public PracticeCluster stopCeph(String... daemons) {
-        return share("/state/ceph.down", String.join("\n", daemons) + "\n");
+        return crashCeph(daemons).share("/state/ceph.down", String.join("\n", daemons) + "\n");
+    }
+
+    /** These daemons of Ceph have just been killed: their socket files remain, and Ceph has not noticed yet. */
+    public PracticeCluster crashCeph(String... daemons) {
+        for (String daemon : daemons) {
+            nodes.forEach(node ->
+                    node.file("/proc/net/unix", node.read("/proc/net/unix").replace(cephSocket(daemon), "")));
+        }
+        return this;
+    }
+
+    private static String cephSocket(String daemon) {
+        return "0000000000000000: 00000002 00000000 00010000 0001 01 20001 /var/run/ceph/ceph-%s.asok\n"
+                .formatted(daemon);
+    }
+
+    /** Sets what {@code systemctl is-system-running} prints on a node, such as {@code stopping}. The node keeps its vote. */
+    public PracticeCluster systemState(PracticeNode node, String state) {
+        node.file("/state/system", state + "\n");
+        return share("/state/system-" + address(node.name()), state + "\n");
     }
 
     /** Writes a file of {@code /etc/pve} on every node, as pmxcfs would. */

@@ -1,0 +1,79 @@
+package holdfast.proxmox;
+
+import holdfast.probe.Probe;
+import holdfast.problem.Problems;
+import holdfast.yaml.Json;
+import holdfast.yaml.Value;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Ceph's health and pools. Only monitors that have quorum respond to these queries.
+ *
+ * @param health {@code HEALTH_OK}, {@code HEALTH_WARN} or {@code HEALTH_ERR}
+ * @param warnings the summary of each health check that is not muted, such as {@code noout flag(s) set}
+ */
+public record CephStatus(String health, List<String> warnings, List<Pool> pools) {
+
+    /**
+     * @param size the number of replicas or chunks of each object
+     * @param minSize how many of them must be available for I/O
+     */
+    public record Pool(String name, int size, int minSize) {}
+
+    private static final Duration LIMIT = Duration.ofSeconds(15);
+
+    public static final Probe<CephStatus> PROBE = Probe.both(
+            Probe.command(
+                    "ceph.health",
+                    "ceph health -f json --connect-timeout 5",
+                    LIMIT,
+                    output -> PmxcfsJson.object("ceph health", output.stdout())),
+            Probe.command(
+                    "ceph.pools",
+                    "ceph osd pool ls detail -f json --connect-timeout 5",
+                    LIMIT,
+                    output -> pools(output.stdout())),
+            CephStatus::of);
+
+    public CephStatus {
+        warnings = List.copyOf(warnings);
+        pools = List.copyOf(pools);
+    }
+
+    public boolean healthy() {
+        return health.equals("HEALTH_OK");
+    }
+
+    private static CephStatus of(Value.Mapping health, List<Pool> pools) {
+        String status = PmxcfsJson.text(health, "status");
+        if (!status.startsWith("HEALTH_")) {
+            throw new IllegalArgumentException("ceph health reports no status");
+        }
+        Value.Mapping checks = PmxcfsJson.inner(health, "checks");
+        List<String> warnings = checks.entries().keySet().stream()
+                .map(code -> PmxcfsJson.inner(checks, code))
+                .filter(check -> !PmxcfsJson.text(check, "muted").equals("true"))
+                .map(check -> PmxcfsJson.text(PmxcfsJson.inner(check, "summary"), "message"))
+                .toList();
+        return new CephStatus(status, warnings, pools);
+    }
+
+    private static List<Pool> pools(String json) {
+        if (!(Json.read("ceph osd pool ls", json, new Problems()).orElse(null) instanceof Value.Sequence list)) {
+            throw new IllegalArgumentException("ceph osd pool ls is not a JSON array");
+        }
+        List<Pool> pools = new ArrayList<>();
+        for (Value item : list.items()) {
+            if (!(item instanceof Value.Mapping pool)) {
+                throw new IllegalArgumentException("ceph osd pool ls lists a pool that is not a JSON object");
+            }
+            pools.add(new Pool(
+                    PmxcfsJson.text(pool, "pool_name"),
+                    Integer.parseInt(PmxcfsJson.text(pool, "size")),
+                    Integer.parseInt(PmxcfsJson.text(pool, "min_size"))));
+        }
+        return pools;
+    }
+}
