@@ -1,5 +1,7 @@
 package holdfast.access;
 
+import java.util.Set;
+import holdfast.proxmox.Guest;
 import holdfast.access.AccessList.AclEntry;
 import holdfast.access.AccessList.GroupEntry;
 import holdfast.access.AccessList.RoleEntry;
@@ -38,8 +40,9 @@ public final class AccessExport {
     /**
      * @param cluster what the list says that it is for
      * @param config what the cluster has
+     * @param guests the cluster's guests; empty if they are unknown
      */
-    public static AccessList of(Optional<String> cluster, UserConfig config) {
+    public static AccessList of(Optional<String> cluster, UserConfig config, List<Guest> guests) {
         Map<String, SortedSet<String>> scopes = new HashMap<>();
         for (Grant grant : config.grants()) {
             if (grant.subject().kind() == Principal.Kind.TOKEN) {
@@ -47,6 +50,7 @@ public final class AccessExport {
                         .add(grant.path());
             }
         }
+        scopes.values().removeIf(scope -> isClusterWide(scope, config, guests));
         return new AccessList(
                 cluster,
                 config.users().values().stream()
@@ -71,8 +75,8 @@ public final class AccessExport {
      * The same, with what a former list says of the tokens that are still there and the cluster does not tell: owner,
      * purpose, days, whether it is in use, from where. Its scope is kept, too: it says what a token is meant for.
      */
-    public static AccessList of(Optional<String> cluster, UserConfig config, AccessList former) {
-        AccessList now = of(cluster, config);
+    public static AccessList of(Optional<String> cluster, UserConfig config, List<Guest> guests, AccessList former) {
+        AccessList now = of(cluster, config, guests);
         return new AccessList(
                 now.cluster(),
                 now.users(),
@@ -94,6 +98,25 @@ public final class AccessExport {
                         .toList(),
                 now.roles(),
                 now.acl());
+    }
+
+    /**
+     * A scope approves what a token can delete or stop there. One that covers all guests would silence
+     * {@code access.destructive-reach}, so only the operator writes it.
+     */
+    private static boolean isClusterWide(Set<String> scope, UserConfig config, List<Guest> guests) {
+        if (scope.contains("/") || scope.contains("/vms") || scope.contains("/pool")) {
+            return true;
+        }
+        List<String> places = scope.stream()
+                .filter(path -> path.startsWith("/vms/") || path.startsWith("/pool/"))
+                .toList();
+        return places.size() > 1
+                && guests.stream()
+                        .allMatch(guest -> places.contains("/vms/" + guest.id())
+                                || config.poolOf(guest.id())
+                                        .filter(pool -> places.stream().anyMatch(path -> (pool.path() + "/").startsWith(path + "/")))
+                                        .isPresent());
     }
 
     private static TokenEntry token(Token token, SortedSet<String> scope) {

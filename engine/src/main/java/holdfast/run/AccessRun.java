@@ -276,11 +276,12 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
 
     private static AccessList list(AccessPoll.OfCluster cluster, ClusterAccess known, String label) {
         UserConfig config = known.files().config();
+        List<Guest> guests = known.files().guests() instanceof Reading.Known<List<Guest>>(var all) ? all : List.of();
         return cluster.policy()
                 .access()
                 .list(known.names())
-                .map(former -> AccessExport.of(Optional.of(label), config, former))
-                .orElseGet(() -> AccessExport.of(Optional.of(label), config));
+                .map(former -> AccessExport.of(Optional.of(label), config, guests, former))
+                .orElseGet(() -> AccessExport.of(Optional.of(label), config, guests));
     }
 
     /** The name by which a policy finds the list: the cluster's own, or its CA where others bear that name, too. */

@@ -159,7 +159,7 @@ public final class Rotation {
                                         successor.id(),
                                         last,
                                         old.id(),
-                                        kind.address(),
+                                        callers(kind, left, own),
                                         kind.request(),
                                         kind.last(),
                                         kind.times() == 1
@@ -173,6 +173,23 @@ public final class Rotation {
                                         quietFrom(kind))))
                 .orElseGet(() -> new Readiness(
                         true, "%s is used (last %s), and %s no more".formatted(successor.id(), last, old.id())));
+    }
+
+    /** A member that forwards a call logs the client's address; the member that receives it logs the first member's. */
+    private static String callers(TokenCalls.Kind kind, List<TokenCalls.Kind> all, Set<String> own) {
+        if (!own.contains(kind.address())) {
+            return kind.address();
+        }
+        List<String> clients = all.stream()
+                .filter(other -> !isOwn(other.address(), own)
+                        && other.request().equals(kind.request())
+                        && !other.last().isBefore(kind.last().minus(SHORTEST)))
+                .map(TokenCalls.Kind::address)
+                .sorted()
+                .toList();
+        return clients.isEmpty()
+                ? "the member %s or a client whose call it forwarded".formatted(kind.address())
+                : "%s (forwarded by the member %s)".formatted(String.join(", ", clients), kind.address());
     }
 
     /** From when on nobody is expected to make this kind of call with the old token. */

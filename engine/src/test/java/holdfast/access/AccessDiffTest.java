@@ -1,5 +1,6 @@
 package holdfast.access;
 
+import holdfast.proxmox.Guest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.access.AccessDiff.Difference;
@@ -47,7 +48,7 @@ final class AccessDiffTest {
     }
 
     private static AccessList list(String text) {
-        return AccessExport.of(Optional.of("lab"), config(text));
+        return AccessExport.of(Optional.of("lab"), config(text), List.of());
     }
 
     private static List<Difference> changed(String from, String to) {
@@ -71,7 +72,7 @@ final class AccessDiffTest {
     void anExportThatWasAdoptedIsNoDifference(@ForAll("files") String file) {
         for (Privileges release : List.of(Privileges.PVE_8, Privileges.PVE_9)) {
             UserConfig config = UserConfig.parse(file, release);
-            AccessList list = AccessExport.of(Optional.of("lab"), config);
+            AccessList list = AccessExport.of(Optional.of("lab"), config, List.of());
             assertThat(adopted(list)).isEqualTo(list);
             assertThat(AccessDiff.of(adopted(list), config)).isEmpty();
         }
@@ -83,14 +84,14 @@ final class AccessDiffTest {
         UserConfig first = config(one);
         UserConfig second = config(other);
         Assume.that(!same(first, second));
-        assertThat(AccessDiff.of(AccessExport.of(Optional.empty(), first), second))
+        assertThat(AccessDiff.of(AccessExport.of(Optional.empty(), first, List.of()), second))
                 .isNotEmpty();
     }
 
     /** Whether nothing that is compared differs, found out another way: by the lists' own equality. */
     private static boolean same(UserConfig one, UserConfig other) {
-        return comparable(AccessExport.of(Optional.empty(), one))
-                .equals(comparable(AccessExport.of(Optional.empty(), other)));
+        return comparable(AccessExport.of(Optional.empty(), one, List.of()))
+                .equals(comparable(AccessExport.of(Optional.empty(), other, List.of())));
     }
 
     private static List<Object> comparable(AccessList list) {
@@ -246,5 +247,28 @@ final class AccessDiffTest {
         long start = System.nanoTime();
         assertThat(AccessDiff.of(list(""), config)).hasSize(12_000);
         assertThat((System.nanoTime() - start) / 1_000_000).isLessThan(5000);
+    }
+
+    @Test
+    void exportWritesNoScopeThatCoversAllGuests() {
+        for (String paths : List.of("/", "/vms", "/pool", "/,/vms/100", "/pool/web,/vms/101")) {
+            assertThat(exportedScope(paths)).as(paths).isEmpty();
+        }
+        assertThat(exportedScope("/pool/web,/storage/local")).containsExactly("/pool/web", "/storage/local");
+        assertThat(exportedScope("/vms/100,/vms/102")).containsExactly("/vms/100", "/vms/102");
+    }
+
+    private static List<String> exportedScope(String paths) {
+        StringBuilder text = new StringBuilder("user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:1::\npool:web::100::\n");
+        for (String path : paths.split(",", -1)) {
+            text.append("acl:1:%s:ci@pve!run:PVEVMAdmin:\n".formatted(path));
+        }
+        List<Guest> guests = Guest.list("""
+                {"version": 1, "ids": {"100": {"node": "pve1", "type": "qemu"}, "101": {"node": "pve1", "type": "qemu"}}}
+                """);
+        return AccessExport.of(Optional.empty(), config(text.toString()), guests)
+                .token("ci@pve!run")
+                .orElseThrow()
+                .scope();
     }
 }

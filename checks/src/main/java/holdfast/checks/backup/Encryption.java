@@ -10,7 +10,6 @@ import holdfast.check.CheckInfo;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
-import holdfast.checks.backup.StoredBackups.Backup;
 import holdfast.checks.backup.StoredBackups.Storage;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
@@ -74,6 +73,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
         SortedMap<String, Storage> storages = new TreeMap<>();
         Map<String, String> silent = new HashMap<>();
         Set<String> plain = new HashSet<>();
+        Set<String> encrypted = new HashSet<>();
         Set<String> listed = new HashSet<>();
         List<String> unread = new ArrayList<>();
         for (Member<StoredBackups> member : members) {
@@ -86,10 +86,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                             .map(Storage::name)
                             .filter(name -> !stored.silent().containsKey(name))
                             .forEach(listed::add);
-                    stored.backups().stream()
-                            .filter(backup -> !backup.encrypted())
-                            .map(Backup::storage)
-                            .forEach(plain::add);
+                    stored.backups().forEach(backup -> (backup.encrypted() ? encrypted : plain).add(backup.storage()));
                 }
             }
         }
@@ -109,7 +106,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                     "no storage for backups is known to be outside of the house; backup.offsite in the policy names those that are");
         }
         List<Fault> faults = outside.stream()
-                .flatMap(storage -> fault(storage, plain.contains(storage.name()), policy).stream())
+                .flatMap(storage -> fault(storage, plain.contains(storage.name()), encrypted.contains(storage.name()), policy).stream())
                 .toList();
         if (!faults.isEmpty()) {
             return failed(faults);
@@ -133,7 +130,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                 .isPresent();
     }
 
-    private static Optional<Fault> fault(Storage storage, boolean hasPlain, Policy policy) {
+    private static Optional<Fault> fault(Storage storage, boolean hasPlain, boolean hasEncrypted, Policy policy) {
         String name = storage.name();
         if (!storage.type().equals("pbs")) {
             return Optional.of(new Fault(
@@ -143,13 +140,24 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                     name,
                     List.of("keep them on a Proxmox Backup Server, or on an encrypted file system of your own")));
         }
+        if (!storage.encrypts() && hasEncrypted) {
+            return Optional.of(new Fault(
+                    Severity.MEDIUM,
+                    "%s holds encrypted backups, but has no key: they cannot be restored here, and new ones are not encrypted"
+                            .formatted(name),
+                    name,
+                    List.of(
+                            "install the key that these backups were made with; a new key does not open them: pvesm set %s --encryption-key KEY_FILE"
+                                    .formatted(name))));
+        }
         if (!storage.encrypts()) {
             return Optional.of(new Fault(
                     Severity.MEDIUM,
                     "the backups on %s are not encrypted".formatted(name),
                     name,
                     List.of(
-                            "let Proxmox VE make a key: pvesm set %s --encryption-key autogen".formatted(name),
+                            // The list may be a day old, and autogen replaces an existing key.
+                            "generate a key unless one exists: test -e %s || pvesm set %s --encryption-key autogen".formatted(keyFile(name), name),
                             paper(name))));
         }
         if (!storage.masterKey() && !isKept(storage.key(), policy.backup().keptKeys())) {
@@ -161,7 +169,9 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                     storage.key().equals("1")
                             ? List.of(
                                     paper(name),
-                                    "then have Proxmox VE write down its fingerprint: pvesm set %1$s --encryption-key \"$(cat /etc/pve/priv/storage/%1$s.enc)\""
+                                    "then record its fingerprint in storage.cfg: pvesm set %s --encryption-key %s"
+                                            .formatted(name, keyFile(name)),
+                                    "if the key file has no fingerprint, add a master key instead: pvesm set %s --master-pubkey PUBLIC_KEY_FILE"
                                             .formatted(name))
                             : List.of(
                                     paper(name),
@@ -178,8 +188,12 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
     }
 
     private static String paper(String storage) {
-        return "print the key, and keep it outside of the cluster: proxmox-backup-client key paperkey /etc/pve/priv/storage/%s.enc --output-format text"
-                .formatted(storage);
+        return "print the key, and keep it outside of the cluster: proxmox-backup-client key paperkey %s --output-format text"
+                .formatted(keyFile(storage));
+    }
+
+    private static String keyFile(String storage) {
+        return "/etc/pve/priv/storage/%s.enc".formatted(storage);
     }
 
     /** Proxmox shows the first eight bytes of a fingerprint, or all of it. */

@@ -61,6 +61,8 @@ for my $name (@names) {
         ($server) = ((output("getent", "ahosts", "--", $server))[0] =~ /^([0-9a-fA-F.:]+)\s/, $server);
     }
     my ($key) = ($storage->{"encryption-key"} // "") =~ /^([0-9a-fA-F:]{1,95})$/;
+    # Proxmox VE encrypts whenever the key file exists, also without the line in storage.cfg (pve-storage, PBSPlugin.pm).
+    $key //= 1 if $storage->{type} eq "pbs" && -e "/etc/pve/priv/storage/$name.enc";
     print join("\t", "storage", $name, $storage->{type}, away($storage, $server) ? "away" : "here", $server // "-", $key // "-", $storage->{"master-pubkey"} ? 1 : 0), "\n";
     # Side by side: one that hangs holds up no other.
     my $child = open(my $in, "-|") // give_up("no process: $!");

@@ -26,7 +26,7 @@ final class EncryptionTest {
     void withoutAKeyOthersCanReadThem() {
         on(new BackupNode(1).server("pbs", "8.8.4.4", "-").backup("pbs", 100, 1))
                 .failsAs(Severity.MEDIUM, "the backups on pbs are not encrypted")
-                .advising("pvesm set pbs --encryption-key autogen")
+                .advising("test -e /etc/pve/priv/storage/pbs.enc || pvesm set pbs --encryption-key autogen")
                 .offersNoFix();
         on(new BackupNode(1).folder("usb").backup("usb", 100, 1))
                 .under("backup: { offsite: [usb] }")
@@ -61,5 +61,19 @@ final class EncryptionTest {
                         .row("storage", "pbs", "pbs", "away", "2001:db8::5", KEY, "1")
                         .row("silent", "pbs", "connection refused"))
                 .cannotTell("whether the backups on pbs are encrypted is not known: connection refused");
+    }
+
+    @Test
+    void fingerprintIsRecordedFromTheKeyFilesPath() {
+        on(new BackupNode(1).server("pbs", "8.8.4.4", "1").encrypted("pbs", 100, 1))
+                .fails("the key of the backups on pbs is in the cluster")
+                .advising("pvesm set pbs --encryption-key /etc/pve/priv/storage/pbs.enc");
+    }
+
+    @Test
+    void encryptedBackupsWithoutAKeyNeedTheOldKey() {
+        on(new BackupNode(1).server("pbs", "8.8.4.4", "-").encrypted("pbs", 100, 1))
+                .fails("pbs holds encrypted backups, but has no key")
+                .advising("pvesm set pbs --encryption-key KEY_FILE");
     }
 }
