@@ -1,7 +1,5 @@
 package holdfast.access;
 
-import java.util.Set;
-import holdfast.proxmox.Guest;
 import holdfast.access.AccessList.AclEntry;
 import holdfast.access.AccessList.GroupEntry;
 import holdfast.access.AccessList.RoleEntry;
@@ -10,6 +8,7 @@ import holdfast.access.AccessList.UserEntry;
 import holdfast.access.UserConfig.Grant;
 import holdfast.access.UserConfig.Role;
 import holdfast.access.UserConfig.Token;
+import holdfast.proxmox.Guest;
 import holdfast.text.Clean;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -115,7 +115,8 @@ public final class AccessExport {
                 && guests.stream()
                         .allMatch(guest -> places.contains("/vms/" + guest.id())
                                 || config.poolOf(guest.id())
-                                        .filter(pool -> places.stream().anyMatch(path -> (pool.path() + "/").startsWith(path + "/")))
+                                        .filter(pool -> places.stream()
+                                                .anyMatch(path -> (pool.path() + "/").startsWith(path + "/")))
                                         .isPresent());
     }
 

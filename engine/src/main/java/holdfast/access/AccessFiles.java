@@ -36,6 +36,7 @@ import java.util.regex.Pattern;
  * @param backupStorages those that backups lie on, with their types
  * @param resources the ACL paths of mapped devices and SDN zones that exist
  * @param webauthn the {@code webauthn} property of {@code datacenter.cfg}, by key; empty where there is none
+ * @param tokenPolicy the {@code token-policy} property of {@code datacenter.cfg}
  * @param digests a SHA-256 of each of the files that members must agree on, by name; of an absent one {@code absent}
  */
 public record AccessFiles(
@@ -50,6 +51,7 @@ public record AccessFiles(
         Reading<SortedMap<String, String>> backupStorages,
         Reading<SortedSet<String>> resources,
         Reading<Map<String, String>> webauthn,
+        Reading<TokenPolicy> tokenPolicy,
         Map<String, String> digests) {
 
     /** The same files with another user.cfg in mind; the digests are those of what was read. */
@@ -66,6 +68,7 @@ public record AccessFiles(
                 backupStorages,
                 resources,
                 webauthn,
+                tokenPolicy,
                 digests);
     }
 
@@ -122,6 +125,7 @@ public record AccessFiles(
                 sections.file("backups").then(text -> Reading.known(types(text.orElse("local\tdir\n")))),
                 names(sections, "resources", path -> path),
                 sections.file("webauthn").then(text -> Reading.known(properties(text.orElse("")))),
+                sections.file("token-policy").then(text -> TokenPolicy.of(properties(text.orElse("")))),
                 digests);
     }
 
@@ -200,6 +204,11 @@ public record AccessFiles(
     public boolean mayHaveGuest(int number) {
         return !(guests instanceof Reading.Known<List<Guest>>(var known))
                 || known.stream().anyMatch(guest -> guest.id() == number);
+    }
+
+    /** The token policy; none if it could not be read, which leaves the decision to Proxmox VE. */
+    public TokenPolicy knownTokenPolicy() {
+        return tokenPolicy instanceof Reading.Known<TokenPolicy>(var known) ? known : TokenPolicy.NONE;
     }
 
     /** The realm of a name, where there is one. */

@@ -151,6 +151,7 @@ contents("guests", "/etc/pve/.vmlist");
 contents("storages", "/etc/pve/storage.cfg", sub { join "", map { /^[a-z0-9][a-z0-9_-]*:\s*([A-Za-z][A-Za-z0-9._-]*)\s*$/a ? "$1\n" : () } split /\n/, $_[0] });
 contents("backups", "/etc/pve/storage.cfg", \&backups);
 contents("webauthn", "/etc/pve/datacenter.cfg", sub { join "", map { /^webauthn:\s*(.*)/a ? "$1\n" : () } split /\n/, $_[0] });
+contents("token-policy", "/etc/pve/datacenter.cfg", sub { join "", map { /^token-policy:\s*(.*)/a ? "$1\n" : () } split /\n/, $_[0] });
 section("resources", resources());
 section("digests", digests());
 section("finished");

@@ -300,7 +300,9 @@ public final class TokenOperator implements AutoCloseable {
         Fresh fresh = fresh();
         TokenRequest request = requested.from(fresh.files().config());
         Permissions permissions = new Permissions(fresh.files().config());
-        List<String> against = request.against(permissions, time.instant().getEpochSecond());
+        long now = time.instant().getEpochSecond();
+        List<String> against = new ArrayList<>(request.against(permissions, now));
+        against.addAll(request.against(fresh.files().knownTokenPolicy(), now));
         if (!against.isEmpty()) {
             throw refused(String.join("; ", against));
         }

@@ -5,6 +5,7 @@ import holdfast.access.Principal;
 import holdfast.access.Privileges;
 import holdfast.access.Pveum;
 import holdfast.access.TokenNote;
+import holdfast.access.TokenPolicy;
 import holdfast.access.UserConfig;
 import holdfast.access.UserConfig.Role;
 import holdfast.access.UserConfig.User;
@@ -83,6 +84,31 @@ public record TokenRequest(
                                             grant.propagate())));
                 }
             }
+        }
+        return why;
+    }
+
+    /**
+     * Why the cluster's token policy would refuse it, and what to do; empty if it is accepted.
+     *
+     * @param now seconds since 1970
+     */
+    public List<String> against(TokenPolicy policy, long now) {
+        List<String> why = new ArrayList<>();
+        List<String> settings = policy.againstExpiry(0, expires, now);
+        if (!settings.isEmpty()) {
+            why.add("%s does not allow a token that %s; omit --expires to get an expiry that it allows"
+                    .formatted(
+                            TokenPolicy.describe(settings),
+                            expires == 0 ? "never expires" : "expires at " + Instant.ofEpochSecond(expires)));
+        }
+        if (!separated && policy.requireSeparation()) {
+            why.add("%s does not allow a token without privilege separation; %s"
+                    .formatted(
+                            TokenPolicy.describe(policy.againstFullPrivileges()),
+                            note.replaces().isPresent()
+                                    ? "separate the old token first: holdfast fix --checks access.token-privilege-separation"
+                                    : "use --role and --path instead of --no-privilege-separation"));
         }
         return why;
     }

@@ -1,6 +1,5 @@
 package holdfast.access;
 
-import holdfast.proxmox.Guest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.access.AccessDiff.Difference;
@@ -10,6 +9,7 @@ import holdfast.policy.Policies;
 import holdfast.policy.Policy;
 import holdfast.policy.PolicyKeys;
 import holdfast.problem.Problems;
+import holdfast.proxmox.Guest;
 import holdfast.yaml.Yaml;
 import holdfast.yaml.YamlWriter;
 import java.util.ArrayList;

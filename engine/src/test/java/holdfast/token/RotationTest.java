@@ -272,7 +272,8 @@ final class RotationTest {
     void forwardedCallIsAttributedToTheClient() {
         TokenCalls.Kind forwarded = calls("old", "192.0.2.11", ASKS, 5, 30, 1, 5);
         TokenCalls.Kind moved = calls("new", "203.0.113.10", ASKS, 5, 25, 1, 5);
-        assertThat(readiness(forwarded, calls("old", "203.0.113.10", ASKS, 5, 30, 1, 5), moved).because())
+        assertThat(readiness(forwarded, calls("old", "203.0.113.10", ASKS, 5, 30, 1, 5), moved)
+                        .because())
                 .contains("from 203.0.113.10 (forwarded by the member 192.0.2.11)");
         assertThat(readiness(forwarded, moved).because())
                 .contains("from the member 192.0.2.11 or a client whose call it forwarded");

@@ -293,6 +293,23 @@ sub new_secret {
     return $uuid;
 }
 
+# The token-policy of Proxmox VE 9.3, applied to the properties that a call sets. The lab enforces it in every release.
+sub token_policy { return { map { /^([^=]+)=(.*)$/ ? ($1 => $2) : () } split /,/, (datacenter())[0]{'token-policy'} // '' } }
+
+sub assert_token_policy {
+    my ($expire, $privsep, $current) = @_;
+    my $policy = token_policy();
+    my $lifetime = $policy->{'max-lifetime'};
+    if (defined $expire) {
+        fail("the datacenter token policy requires an expiration date\n") if $expire == 0 && ($lifetime || $policy->{'require-expiry'});
+        fail("the expiration date exceeds the maximum token lifetime of $lifetime seconds set by the datacenter token policy\n")
+            if $lifetime && $expire > time + $lifetime;
+        fail("the datacenter token policy does not allow extending the expiration date\n")
+            if $policy->{'disallow-expiry-extension'} && $current && ($expire == 0 || $expire > $current);
+    }
+    fail("the datacenter token policy requires privilege separation\n") if defined $privsep && !$privsep && $policy->{'require-privilege-separation'};
+}
+
 method('POST /access/users/{userid}/token/{tokenid}', { userid => 'userid!', tokenid => 'tokenid!', %token }, \&tokens_of, sub {
     my ($p) = @_;
     my ($id, $name) = ($p->{userid}, $p->{tokenid});
@@ -302,6 +319,9 @@ method('POST /access/users/{userid}/token/{tokenid}', { userid => 'userid!', tok
     locked('user.cfg', 'generating token failed', sub {
         my $cfg = cfg();
         fail("Token already exists.\n") if existing_user($cfg, $id)->{tokens}{$name};
+        my $policy = token_policy();
+        $info->{expire} = time + $policy->{'max-lifetime'} if !$info->{expire} && $policy->{'default-to-max-lifetime'} && $policy->{'max-lifetime'};
+        assert_token_policy($info->{expire} // 0, $info->{privsep}, 0);
         $secret = new_secret("$id!$name");
         $cfg->{users}{$id}{tokens}{$name} = {%$info};
         save_users($cfg);
@@ -319,6 +339,7 @@ method('PUT /access/users/{userid}/token/{tokenid}', sub {
     locked('user.cfg', 'updating token info failed', sub {
         my $cfg = cfg();
         $token = existing_token($cfg, $id, $name);
+        assert_token_policy($p->{expire}, $p->{privsep}, $token->{expire});
         $token->{$_} = $p->{$_} for grep { defined $p->{$_} } qw(privsep expire comment);
         for my $key (split_list($p->{delete})) {
             param_error(delete => "unknown option '$key'") if $key ne 'comment';
@@ -717,9 +738,9 @@ method('DELETE /pools/{poolid}', { poolid => 'poolid!' }, needs('/pool/{poolid}'
 
 # --- datacenter.cfg
 
-my %OBJECT = map { ($_ => 1) } qw(crs ha migration next-id notify replication tag-style u2f user-tag-access webauthn);
+my %OBJECT = map { ($_ => 1) } qw(crs ha migration next-id notify replication tag-style token-policy u2f user-tag-access webauthn);
 my %OPTION = map { ($_ => 'string') } qw(bwlimit console consent-text crs description email_from fencing ha http_proxy keyboard language mac_prefix migration
-    next-id notify registered-tags replication tag-style u2f user-tag-access webauthn delete);
+    next-id notify registered-tags replication tag-style token-policy u2f user-tag-access webauthn delete);
 $OPTION{$_} = 'integer' for qw(max_workers);
 
 sub datacenter {

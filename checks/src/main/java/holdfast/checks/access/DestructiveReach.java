@@ -358,7 +358,8 @@ public final class DestructiveReach implements AccessCheck {
     private static Violation violationOf(Access access, Excess excess) {
         List<String> advice = new ArrayList<>();
         for (Grant grant : excess.entries()) {
-            advice.add("give %s what it needs on a pool that holds only its own guests: %s".formatted(grant.subject(), PveumAdvice.narrow(grant)));
+            advice.add("give %s what it needs on a pool that holds only its own guests: %s"
+                    .formatted(grant.subject(), PveumAdvice.narrow(grant)));
         }
         advice.add(meant(excess));
         return new Violation(

@@ -106,6 +106,8 @@ public final class ExpiredTokens implements AccessCheck {
         List<String> all = new ArrayList<>(notes);
         all.add(
                 "an undo makes the tokens again, expired, with their entries and comments; their secrets are lost, which an expired token does not need");
+        all.addAll(PveumFix.undoNotes(
+                access, tokens, (policy, token) -> token.separated() ? List.of() : policy.againstFullPrivileges()));
         return PveumFix.remedy(
                 access,
                 PveumFix.oddTokens(tokens),

@@ -8,6 +8,7 @@ import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
 
+import holdfast.access.TokenPolicy;
 import holdfast.check.CheckInfo;
 import holdfast.check.Member;
 import holdfast.check.Severity;
@@ -33,6 +34,7 @@ public final class ExpiringTokens implements AccessCheck {
 
     private static Verdict judge(Access access, Policy policy) {
         int warn = policy.access().tokenWarnDays();
+        TokenPolicy tokenPolicy = access.files().knownTokenPolicy();
         List<Violation> tokens = access.liveTokens().stream()
                 .filter(token -> token.expires() != 0 && days(access.now(), token.expires()) < warn)
                 .map(token -> violation(
@@ -47,10 +49,13 @@ public final class ExpiringTokens implements AccessCheck {
                                                         count(days(access.now(), token.expires()), "day", "days")))),
                         "where it is still needed, give what uses it a new token with the same ACL entries (pveum user token add), then: "
                                 + PveumAdvice.removeToken(access.config(), token),
-                        "to let it live on with the secret that it has: "
-                                + PveumAdvice.modifyToken(
-                                        token,
-                                        PveumAdvice.expireIn(policy.access().tokenMaxDays()))))
+                        tokenPolicy.disallowExtension()
+                                ? "its expiry cannot be extended: token-policy in datacenter.cfg has disallow-expiry-extension"
+                                : "to let it live on with the secret that it has: "
+                                        + PveumAdvice.modifyToken(
+                                                token,
+                                                PveumAdvice.expireIn(
+                                                        policy.access().tokenMaxDays(), tokenPolicy))))
                 .toList();
         if (tokens.isEmpty()) {
             return pass("no token expires within %d days", warn);

@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Changes of rights, each made to a user.cfg in mind at the moment when it is planned: what the cluster would look like
@@ -37,7 +38,7 @@ final class PermissionSimulation {
     private final SortedMap<String, Token> tokens;
     private final Map<Place, Grant> grants = new LinkedHashMap<>();
     private final Set<Change> ofRoles = new LinkedHashSet<>();
-    private final Set<Change> added = new LinkedHashSet<>();
+    private final Set<Map.Entry<Principal, Change.Run>> added = new LinkedHashSet<>();
     private final Set<Change> separated = new LinkedHashSet<>();
     private final Set<Change> removed = new LinkedHashSet<>();
     private final Set<String> touched = new LinkedHashSet<>();
@@ -79,7 +80,7 @@ final class PermissionSimulation {
         if (there.filter(grant -> grant.propagate() == propagate).isPresent()) {
             return;
         }
-        added.add(PveumFix.addEntry(wanted, there));
+        added.add(Map.entry(wanted.subject(), PveumFix.addEntry(wanted, there)));
         giving.computeIfAbsent(subject, unused -> new ArrayList<>())
                 .add(PveumAdvice.addAcl(path, subject, role, propagate));
         touched.add(subject.id());
@@ -121,7 +122,13 @@ final class PermissionSimulation {
     /** What does all of it; refused where a name goes into no command, or where it is more than can be overlooked. */
     Mending mending(Access access, List<String> notes) {
         List<Change> all = new ArrayList<>(ofRoles);
-        all.addAll(added);
+        for (Map.Entry<Principal, Change.Run> entry : added) {
+            // A rollback that cannot switch the separation off again must not leave the token without permissions.
+            boolean needed = access.files().knownTokenPolicy().requireSeparation()
+                    && separating.stream()
+                            .anyMatch(token -> Principal.token(token.id()).equals(entry.getKey()));
+            all.add(needed ? PveumFix.keptWhileSeparated(entry.getValue(), entry.getKey()) : entry.getValue());
+        }
         all.addAll(separated);
         all.addAll(removed);
         if (all.size() > MOST) {
@@ -130,8 +137,14 @@ final class PermissionSimulation {
                     "look at what differs: holdfast access diff",
                     "approve what is right as it is, with holdfast access export, and scan again");
         }
+        List<String> undo =
+                PveumFix.undoNotes(access, List.copyOf(separating), (policy, token) -> policy.againstFullPrivileges());
         return new Mending(
-                PveumFix.remedy(access, PveumFix.odd(List.copyOf(touched)), all, notes.toArray(String[]::new)),
+                PveumFix.remedy(
+                        access,
+                        PveumFix.odd(List.copyOf(touched)),
+                        all,
+                        Stream.concat(notes.stream(), undo.stream()).toArray(String[]::new)),
                 typed(new Permissions(after())));
     }
 

@@ -2,11 +2,13 @@ package holdfast.checks.access;
 
 import holdfast.access.Principal;
 import holdfast.access.Pveum;
+import holdfast.access.TokenPolicy;
 import holdfast.access.UserConfig;
 import holdfast.access.UserConfig.Grant;
 import holdfast.access.UserConfig.Token;
 import holdfast.text.Clean;
 import holdfast.text.Shell;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -97,9 +99,11 @@ final class PveumAdvice {
         return Pveum.modifyToken(Clean.line(token.user()), Clean.line(token.name()), options);
     }
 
-    /** The option with the moment that lies so many days ahead when the command is run. */
-    static String expireIn(int days) {
-        return "--expire \"$(date -d '+%d days' +%%s)\"".formatted(days);
+    /** The option with the moment that lies so many days ahead when the command is run, or as far as the policy allows. */
+    static String expireIn(int days, TokenPolicy policy) {
+        Duration allowed = policy.limit(Duration.ofDays(days));
+        return "--expire \"$(date -d '+%s' +%%s)\""
+                .formatted(allowed.toDays() == days ? days + " days" : allowed.toSeconds() + " seconds");
     }
 
     /** @param verb {@code add} or {@code modify} */

@@ -2,6 +2,7 @@ package holdfast.checks.access;
 
 import holdfast.access.Principal;
 import holdfast.access.Pveum;
+import holdfast.access.TokenPolicy;
 import holdfast.access.UserConfig;
 import holdfast.access.UserConfig.Dropped;
 import holdfast.access.UserConfig.Grant;
@@ -9,6 +10,7 @@ import holdfast.access.UserConfig.Role;
 import holdfast.access.UserConfig.Token;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
+import holdfast.probe.Reading;
 import holdfast.text.Clean;
 import holdfast.text.Shell;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -76,6 +79,47 @@ final class PveumFix {
                 : steps.noting(
                         "Proxmox VE writes user.cfg anew without the %s that it does not understand: see access.dropped-lines and access.unknown-privileges",
                         Access.count(lost, "part", "parts"));
+    }
+
+    /**
+     * The plan's note on tokens whose change Proxmox VE will refuse to undo; empty if there are none.
+     *
+     * @param against the settings of the token policy that forbid a token's present state
+     */
+    static List<String> undoNotes(
+            Access access, List<Token> tokens, BiFunction<TokenPolicy, Token, List<String>> against) {
+        if (!tokens.isEmpty() && access.files().tokenPolicy() instanceof Reading.Unknown<TokenPolicy>(var why)) {
+            return List.of(
+                    "token-policy in datacenter.cfg could not be read (%s): Proxmox VE may refuse this change or its undo"
+                            .formatted(why));
+        }
+        TokenPolicy policy = access.files().knownTokenPolicy();
+        List<Token> refused = tokens.stream()
+                .filter(token -> !against.apply(policy, token).isEmpty())
+                .toList();
+        List<String> settings = refused.stream()
+                .flatMap(token -> against.apply(policy, token).stream())
+                .distinct()
+                .toList();
+        return refused.isEmpty()
+                ? List.of()
+                : List.of(
+                        "Proxmox VE will refuse the undo or rollback for %s: %s forbids the present state. Relax the token policy before an undo"
+                                .formatted(
+                                        Access.names(
+                                                refused.stream().map(Token::id).toList()),
+                                        TokenPolicy.describe(settings)));
+    }
+
+    /** The same change, but its undo is skipped while the token has privilege separation. */
+    static Change.Run keptWhileSeparated(Change.Run change, Principal token) {
+        String undo = change.undo().startsWith(HAS) ? change.undo().substring(HAS.length()) : change.undo();
+        return new Change.Run(
+                change.command(),
+                change.purpose(),
+                HAS + "has token %s 4 1 || %s".formatted(Shell.quote(token.id()), undo),
+                List.of(),
+                LIMIT);
     }
 
     /** Its entries first: pveum leaves them in the file, for a token of the same name. */

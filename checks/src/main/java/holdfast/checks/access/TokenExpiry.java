@@ -8,6 +8,7 @@ import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
 
+import holdfast.access.TokenPolicy;
 import holdfast.access.UserConfig.Token;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
@@ -18,6 +19,8 @@ import holdfast.check.Verdict;
 import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
 import holdfast.text.VolatileText;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A token that never expires outlives whoever knew what it was for. */
@@ -58,7 +61,9 @@ public final class TokenExpiry implements AccessCheck {
                                                                         day(token.expires()),
                                                                         VolatileText.of(
                                                                                 days(access.now(), token.expires()))))),
-                        PveumAdvice.modifyToken(token, PveumAdvice.expireIn(limit))))
+                        PveumAdvice.modifyToken(
+                                token,
+                                PveumAdvice.expireIn(limit, access.files().knownTokenPolicy()))))
                 .toList();
         if (tokens.isEmpty()) {
             return pass(
@@ -69,7 +74,7 @@ public final class TokenExpiry implements AccessCheck {
                         .expected("an expiry at most %d days ahead".formatted(limit)));
     }
 
-    /** On the last midnight that the policy allows. */
+    /** On the last midnight that the policy and the cluster's token policy allow. */
     private static Remedy remedy(Access access, List<Token> tokens, int limit) {
         if (limit < 1) {
             return Remedy.refused(
@@ -77,14 +82,29 @@ public final class TokenExpiry implements AccessCheck {
                     "say in the policy how many days a token may last",
                     "or remove the tokens by hand");
         }
-        long expires = Math.floorDiv(access.now(), 86_400L) * 86_400L + limit * 86_400L;
+        TokenPolicy tokenPolicy = access.files().knownTokenPolicy();
+        Duration lifetime = tokenPolicy.limit(Duration.ofDays(limit));
+        String maxLifetime = TokenPolicy.describe(List.of("max-lifetime=" + tokenPolicy.maxLifetime()));
+        if (lifetime.toDays() < 1) {
+            return Remedy.refused(
+                    "%s allows a day at most: these tokens would stop working within hours".formatted(maxLifetime),
+                    "replace each token: holdfast token rotate ID");
+        }
+        long expires = Math.floorDiv(access.now() + lifetime.toSeconds(), 86_400L) * 86_400L;
+        List<String> notes = new ArrayList<>();
+        notes.add("what uses these tokens goes on until %s and stops then, unless they are rotated before"
+                .formatted(day(expires)));
+        if (lifetime.toDays() < limit) {
+            notes.add("the expiry is limited by " + maxLifetime);
+        }
+        notes.addAll(PveumFix.undoNotes(
+                access, tokens, (policy, token) -> policy.againstExpiry(expires, token.expires(), access.now())));
         return PveumFix.remedy(
                 access,
                 PveumFix.oddTokens(tokens),
                 tokens.stream()
                         .<Change>map(token -> PveumFix.expire(token, expires))
                         .toList(),
-                "what uses these tokens goes on until %s and stops then, unless they are rotated before"
-                        .formatted(day(expires)));
+                notes.toArray(String[]::new));
     }
 }

@@ -106,7 +106,9 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                     "no storage for backups is known to be outside of the house; backup.offsite in the policy names those that are");
         }
         List<Fault> faults = outside.stream()
-                .flatMap(storage -> fault(storage, plain.contains(storage.name()), encrypted.contains(storage.name()), policy).stream())
+                .flatMap(storage ->
+                        fault(storage, plain.contains(storage.name()), encrypted.contains(storage.name()), policy)
+                                .stream())
                 .toList();
         if (!faults.isEmpty()) {
             return failed(faults);
@@ -157,7 +159,8 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                     name,
                     List.of(
                             // The list may be a day old, and autogen replaces an existing key.
-                            "generate a key unless one exists: test -e %s || pvesm set %s --encryption-key autogen".formatted(keyFile(name), name),
+                            "generate a key unless one exists: test -e %s || pvesm set %s --encryption-key autogen"
+                                    .formatted(keyFile(name), name),
                             paper(name))));
         }
         if (!storage.masterKey() && !isKept(storage.key(), policy.backup().keptKeys())) {

@@ -5,6 +5,8 @@ import static holdfast.checks.access.SomeAccess.with;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.access.Principal;
+import holdfast.access.UserConfig;
 import holdfast.change.Change;
 import holdfast.testkit.CheckBench;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -654,5 +657,60 @@ final class PveumFixTest {
                         with("").realms("ldap: corp\n\tserver1 ldap.example.org\n")
                                 .source())
                 .refusesToMend("would lock out everybody in the realm at once");
+    }
+
+    // ------------------------------------------------------------------ token policy
+
+    private static final String FOREVER = "user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:1::\n";
+
+    private static String notes(CheckBench bench) {
+        List<String> notes = new ArrayList<>();
+        bench.mendedBy(steps -> notes.addAll(steps.notes()));
+        return String.join("\n", notes);
+    }
+
+    @Test
+    void planSaysWhereTheTokenPolicyRefusesTheUndo() {
+        assertThat(notes(bench(new TokenExpiry(), with(FOREVER).source()))).doesNotContain("token-policy");
+        assertThat(notes(bench(
+                        new TokenExpiry(),
+                        with(FOREVER).tokenPolicy("disallow-expiry-extension=1").source())))
+                .contains("will refuse the undo or rollback for ci@pve!run", "(disallow-expiry-extension)");
+        assertThat(notes(bench(
+                        new TokenExpiry(),
+                        with(FOREVER).tokenPolicy("max-lifetime=soon").source())))
+                .contains("could not be read");
+        String separation = "require-privilege-separation=1";
+        assertThat(notes(bench(
+                        new ExpiredTokens(),
+                        with(EXPIRED).tokenPolicy(separation).source())))
+                .doesNotContain("token-policy");
+        assertThat(notes(bench(
+                        new ExpiredTokens(),
+                        with(EXPIRED.replace("800:1:", "800:0:"))
+                                .tokenPolicy(separation)
+                                .source())))
+                .contains("will refuse the undo or rollback for ci@pve!run");
+    }
+
+    @Test
+    void expiryStaysWithinTheTokenPolicy() {
+        Change.Run run = runs(bench(
+                        new TokenExpiry(),
+                        with(FOREVER).tokenPolicy("max-lifetime=2592000").source()))
+                .getFirst();
+        assertThat(run.command()).contains("--expire " + in(29));
+        bench(new TokenExpiry(), with(FOREVER).tokenPolicy("max-lifetime=3600").source())
+                .refusesToMend("would stop working within hours");
+    }
+
+    @Test
+    void rollbackKeepsTheEntriesOfATokenThatStaysSeparated() {
+        Principal token = Principal.token("ci@pve!run");
+        Change.Run run = PveumFix.keptWhileSeparated(
+                PveumFix.addEntry(new UserConfig.Grant("/vms/100", token, "PVEVMUser", true, 0), Optional.empty()),
+                token);
+        assertThat(calls(run.undo(), FOREVER)).isEmpty();
+        assertThat(calls(run.undo(), FOREVER.replace("run:0:1", "run:0:0"))).contains("[acl] [delete] [/vms/100]");
     }
 }

@@ -106,6 +106,7 @@ final class SomeAccess {
         sections.put("backups", section("backups", "local\tdir\n"));
         sections.put("resources", section("resources", "/mapping/usb/key\n/sdn/zones/blue\n"));
         sections.put("strangers", section("strangers", ""));
+        tokenPolicy("");
     }
 
     static SomeAccess wellKept() {
@@ -169,6 +170,11 @@ final class SomeAccess {
     /** The shape of tfa.cfg. */
     SomeAccess factors(String lines) {
         sections.put("factors", section("factors", lines));
+        return this;
+    }
+
+    SomeAccess tokenPolicy(String properties) {
+        sections.put("token-policy", section("token-policy", properties));
         return this;
     }
 

@@ -166,4 +166,13 @@ final class StoredBackupsTest {
         assertThat(read().storages()).isEmpty();
         assertThat(root.resolve("asked")).doesNotExist();
     }
+
+    @Test
+    void keyFileEncryptsWithoutALineInStorageCfg() throws Exception {
+        write("etc/pve/storage.cfg", "pbs: copied\n\tserver 192.0.2.50\n\npbs: plain\n\tserver 192.0.2.50\n");
+        write("etc/pve/priv/storage/copied.enc", "{}\n");
+        assertThat(read().storages().stream().filter(StoredBackups.Storage::encrypts))
+                .extracting(StoredBackups.Storage::name)
+                .containsExactly("copied");
+    }
 }

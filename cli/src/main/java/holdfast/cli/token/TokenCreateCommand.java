@@ -76,7 +76,8 @@ final class TokenCreateCommand implements Callable<Integer> {
     @Option(
             names = "--expires",
             paramLabel = "DAYS|DATE|never",
-            description = "90d, a last day such as 2027-01-31, or never (default: the policy's access.token_max_days)")
+            description =
+                    "90d, a last day such as 2027-01-31, or never (default: the policy's access.token_max_days, at most the cluster's token-policy)")
     @Nullable
     private String expires;
 
@@ -133,7 +134,12 @@ final class TokenCreateCommand implements Callable<Integer> {
                 Instant now = Instant.now();
                 TokenRequest request = new TokenRequest(
                         token,
-                        TokenOptions.expiry(expires, of.policy().access().tokenMaxDays(), now),
+                        TokenOptions.allowedExpiry(
+                                expires,
+                                of.policy().access().tokenMaxDays(),
+                                now,
+                                access.files().knownTokenPolicy(),
+                                way.notices()),
                         !whole,
                         new TokenNote(
                                 Optional.of(owner),

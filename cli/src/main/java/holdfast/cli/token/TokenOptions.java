@@ -1,6 +1,7 @@
 package holdfast.cli.token;
 
 import holdfast.access.ClusterAccess;
+import holdfast.access.TokenPolicy;
 import holdfast.cli.access.AccessOptions;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
@@ -277,6 +278,19 @@ final class TokenOptions {
             throw new UsageError("--expires takes a number of days (90d), a last day (2027-01-31) or never, not '%s'"
                     .formatted(text));
         }
+    }
+
+    /** Like {@link #expiry}, but the default is shortened to what the cluster's token policy allows, with a notice. */
+    static long allowedExpiry(@Nullable String text, int limit, Instant now, TokenPolicy policy, Notices notices) {
+        Duration wanted = Duration.ofDays(limit);
+        Duration allowed = policy.limit(wanted);
+        if (text != null || allowed.equals(wanted)) {
+            return expiry(text, limit, now);
+        }
+        notices.accept(
+                "the default lifetime of %d days is shortened to max-lifetime=%d of token-policy in datacenter.cfg"
+                        .formatted(limit, policy.maxLifetime()));
+        return now.plus(allowed).getEpochSecond();
     }
 
     /** Asks for a yes where somebody can be asked. */

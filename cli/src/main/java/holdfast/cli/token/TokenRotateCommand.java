@@ -78,7 +78,7 @@ final class TokenRotateCommand implements Callable<Integer> {
             names = "--expires",
             paramLabel = "DAYS|DATE|never",
             description =
-                    "of the new one: 90d, 2027-01-31 or never (default: as long as the old one, at most the policy's access.token_max_days)")
+                    "of the new one: 90d, 2027-01-31 or never (default: as long as the old one, at most access.token_max_days and the cluster's token-policy)")
     @Nullable
     private String expires;
 
@@ -168,10 +168,12 @@ final class TokenRotateCommand implements Callable<Integer> {
                         Principal next = Rotation.successor(config, current);
                         made[0] = new TokenRequest(
                                 next,
-                                TokenOptions.expiry(
+                                TokenOptions.allowedExpiry(
                                         expires,
                                         lifetime(current, of.policy().access().tokenMaxDays()),
-                                        now),
+                                        now,
+                                        access.files().knownTokenPolicy(),
+                                        way.notices()),
                                 current.separated(),
                                 Rotation.note(
                                         current,

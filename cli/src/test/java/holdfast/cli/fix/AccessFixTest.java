@@ -62,6 +62,24 @@ final class AccessFixTest extends OwnState {
     }
 
     @Test
+    void undoThatTheTokenPolicyRefusesIsAnnouncedAndWorksOnceItIsRelaxed() throws IOException, JournalException {
+        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+            cluster.share("/etc/pve/user.cfg", GROWN)
+                    .share("/etc/pve/datacenter.cfg", "token-policy: max-lifetime=2592000\n");
+            Invocation fixed = fix(cluster, "--checks", "access.token-expiry");
+            assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
+            assertThat(fixed.out().replaceAll("\\s+", " ")).contains("will refuse the undo or rollback for ci@pve!run");
+
+            Invocation refused = run(cluster, "undo", journal(fixed).id(), "--yes");
+            assertThat(refused.out().replaceAll("\\s+", " ")).contains("token policy requires an expiration date");
+            cluster.share("/etc/pve/datacenter.cfg", "");
+            assertThat(run(cluster, "undo", journal(fixed).id(), "--yes").code())
+                    .isZero();
+            assertThat(lines(cluster, "token:.*")).containsExactly("token:ci@pve!run:0:0::");
+        }
+    }
+
+    @Test
     void whatWaitsForNobodyGoes() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.access(LargeAccess.at(Instant.now(), 8));

@@ -474,4 +474,36 @@ final class TokenCommandTest extends OwnState {
             assertThat(records(cluster)).noneMatch(text -> text.contains("-r2"));
         }
     }
+
+    @Test
+    void createAndRotateRespectTheClustersTokenPolicy() throws IOException {
+        try (PracticeCluster cluster = TokenNodes.start(1)) {
+            String whole = "olga.operator@pve!whole";
+            says(
+                    cluster,
+                    0,
+                    "create",
+                    whole,
+                    "--no-privilege-separation",
+                    "--owner",
+                    "ops",
+                    "--purpose",
+                    "test",
+                    "--secret-file",
+                    file("whole"));
+            says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
+            cluster.share(
+                    "/etc/pve/datacenter.cfg", "token-policy: max-lifetime=604800,require-privilege-separation=1\n");
+            List<String> before = records(cluster);
+            assertThat(says(cluster, 4, TokenNodes.create(ID + "2", "--secret-file", file("two"))))
+                    .contains(
+                            "nothing was changed: token-policy in datacenter.cfg (max-lifetime=604800)",
+                            "omit --expires");
+            assertThat(says(cluster, 4, "rotate", whole, "--secret-file", file("two")))
+                    .contains("(require-privilege-separation)", "fix --checks access.token-privilege-separation");
+            assertThat(records(cluster)).isEqualTo(before);
+            assertThat(says(cluster, 0, "rotate", ID, "--secret-file", file("two")))
+                    .contains("is shortened to max-lifetime=604800", "made " + ID + "-r2");
+        }
+    }
 }
