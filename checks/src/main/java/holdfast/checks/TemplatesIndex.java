@@ -30,6 +30,8 @@ public final class TemplatesIndex {
                     DailyCopy.Service.class),
             new Snippet(
                     "backup/holdfast-backup.timer", DailyCopy.TIMER, new ClusterConfig().id(), DailyCopy.Timer.class),
+            new Snippet(
+                    "host/fail2ban-defaults.conf", Fail2ban.DEFAULTS, new BruteForce().id(), Fail2ban.Defaults.class),
             new Snippet("host/fail2ban-filter.conf", Fail2ban.FILTER, new BruteForce().id(), Fail2ban.Filter.class),
             new Snippet("host/fail2ban-jail.conf", Fail2ban.JAIL, new BruteForce().id(), Fail2ban.Jail.class),
             new Snippet("sshd/crypto.conf", Crypto.DROP_IN, new Crypto().id(), Crypto.DropIn.class),

@@ -16,22 +16,17 @@ import java.util.stream.Stream;
  * @param failures most frequent first
  * @param breaches passwords that were accepted after many that were not
  * @param unstopped who could guess a hundred times in an hour
- * @param hasFail2ban whether it is installed there; what was before it was started does not count as unstopped
- * @param client from where this run comes; empty on this machine
  * @param since from when on the journal was read
  * @param left how many rows there were besides, with fewer failures each
  */
 public record FailedLogins(
-        List<Failure> failures,
-        List<Breach> breaches,
-        List<Guesser> unstopped,
-        boolean hasFail2ban,
-        String client,
-        Instant since,
-        int left) {
+        List<Failure> failures, List<Breach> breaches, List<Guesser> unstopped, Instant since, int left) {
 
     /** What a failure without an address or a known user has in their place. */
     public static final String NOBODY = "-";
+
+    /** The reserved address in the test lines that the fail2ban fix logs; they are not counted. */
+    public static final String TEST_ADDRESS = "240.0.0.1";
 
     /** By which door. */
     public enum Door {
@@ -59,8 +54,8 @@ public record FailedLogins(
      */
     public record Breach(String user, String address, Instant time, long failures) {}
 
-    /** @param last when it last was more than a hundred */
-    public record Guesser(Door door, String address, Instant last) {}
+    /** @param since the time of the first failure in the latest series of a hundred */
+    public record Guesser(Door door, String address, Instant since) {}
 
     private static final String SCRIPT = ScriptFile.beside(FailedLogins.class, "failed-logins.pl");
 
@@ -74,7 +69,7 @@ public record FailedLogins(
     public static Probe<FailedLogins> probe(int hours) {
         return Probe.command(
                 "access.failed-logins",
-                Perl.command(SCRIPT, Integer.toString(hours)),
+                Perl.command(SCRIPT, Integer.toString(hours), TEST_ADDRESS),
                 Duration.ofSeconds(20),
                 output -> parse(Sections.parse(output.stdout()).finished()));
     }
@@ -97,8 +92,6 @@ public record FailedLogins(
                 rows(sections, "unstopped")
                         .map(row -> new Guesser(door(row[0]), row[1], Instant.ofEpochSecond(Long.parseLong(row[2]))))
                         .toList(),
-                text(sections, "fail2ban").equals("installed"),
-                text(sections, "client"),
                 Instant.ofEpochSecond(Long.parseLong(text(sections, "since"))),
                 Integer.parseInt(text(sections, "left")));
     }

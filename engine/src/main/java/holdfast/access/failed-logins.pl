@@ -1,6 +1,6 @@
-# Counts failed logins in the journal: over SSH, and through Proxmox VE's API. Arguments: how many hours back. Given: sections.pl.
+# Counts failed logins in the journal: over SSH, and through Proxmox VE's API. Arguments: how many hours back, and an address to ignore. Given: sections.pl.
 # Somebody may have typed his password where a name is asked for: only names of users that exist leave the node.
-my ($hours) = @ARGV;
+my ($hours, $test_address) = @ARGV;
 my ($most, $many) = (100_000, 100);
 installed("journalctl") or give_up("journalctl is not installed", 127);
 my %known = map { $_ => 1 } map { (split /:/)[0] } split /\n/, slurp("/etc/passwd") // "";
@@ -35,7 +35,7 @@ for (reverse @words) {
     } elsif ($said =~ /^authentication failure; rhost=(?:::ffff:)?(\S+) user=(.*) msg=/) { ($kind, $address, $user) = ("api", $1, $2) }
     elsif ($said =~ /^authentication failure: (?:invalid token|token )/) { ($kind, $address, $user) = ("token", "-", "-") }
     else { next }
-    next if $address !~ /^(?:-|[0-9a-fA-F.:]+(?:%\w+)?)$/;
+    next if $address eq $test_address || $address !~ /^(?:-|[0-9a-fA-F.:]+(?:%\w+)?)$/;
     if ($kind eq "api" && !$known{"root\@pam"}) {
         # It may hang; whom it would tell stays nameless then.
         local $patience = 4;
@@ -56,7 +56,7 @@ for (reverse @words) {
         push @$row, $time;
         shift @$row while @$row > $many || $row->[0] < $time - 3600;
         # A ban of ten minutes after every five failures leaves thirty in an hour.
-        $unstopped{$who} = $time if @$row == $many;
+        $unstopped{$who} = $row->[0] if @$row == $many;
     }
     my $key = "$kind\t$user\t$address";
     $count{$key}++;
@@ -68,17 +68,6 @@ my $left = @keys > 500 ? @keys - 500 : 0;
 $#keys = 499 if $left;
 section("failed", join "", map { "$_\t$count{$_}\t$first{$_}\t$last{$_}\n" } @keys);
 section("broken", join "", map { "$_\t$broken{$_}\n" } sort keys %broken);
-# What was before fail2ban was started says nothing of it.
-if (%unstopped) {
-    my ($up) = (slurp("/proc/uptime") // 0) =~ /^(\d+)/;
-    for my $daemon (processes("fail2ban-server")) {
-        # In hundredths of a second since the machine was started (proc(5)).
-        my $began = time - $up + ((split " ", (slurp("/proc/$daemon/stat") // "") =~ s/.*\)//sr)[19] // 0) / 100;
-        delete @unstopped{grep { $unstopped{$_} < $began } keys %unstopped};
-    }
-}
-section("fail2ban", installed("fail2ban-client") ? "installed" : "");
-section("client", ($ENV{SSH_CONNECTION} // "") =~ /^(\S+)/ ? $1 : "");
 section("unstopped", join "", map { "$_\t$unstopped{$_}\n" } sort keys %unstopped);
 section("since", $lines >= $most ? $since : time - $hours * 3600);
 section("left", $left);

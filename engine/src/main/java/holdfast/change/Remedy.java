@@ -14,15 +14,15 @@ public sealed interface Remedy {
 
     /**
      * What a person does to the same end, in order, so that advice and plan cannot say two things. Commands stop at the
-     * first one that fails. The file of {@link #written} belongs before the last step.
+     * first one that fails. The files of {@link #written} belong before the last step.
      */
     List<String> advice();
 
     /** The same remedy, told to a person in these words. */
     Remedy advising(List<String> steps);
 
-    /** The first file that is rendered from a template. */
-    Optional<Change.WriteFile> written();
+    /** The files that are rendered from templates. */
+    List<Change.WriteFile> written();
 
     /**
      * Changes that mend it.
@@ -87,11 +87,11 @@ public sealed interface Remedy {
         }
 
         @Override
-        public Optional<Change.WriteFile> written() {
+        public List<Change.WriteFile> written() {
             return changes.stream()
                     .filter(Change.WriteFile.class::isInstance)
                     .map(Change.WriteFile.class::cast)
-                    .findFirst();
+                    .toList();
         }
 
         private Stream<String> edits(boolean live) {
@@ -195,8 +195,8 @@ public sealed interface Remedy {
         }
 
         @Override
-        public Optional<Change.WriteFile> written() {
-            return then.flatMap(Steps::written);
+        public List<Change.WriteFile> written() {
+            return then.map(Steps::written).orElse(List.of());
         }
     }
 

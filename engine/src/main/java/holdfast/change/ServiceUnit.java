@@ -61,6 +61,18 @@ public record ServiceUnit(String id, String load, String active, String unitFile
                         + "systemctl enable --now " + name());
     }
 
+    /** Like {@link #start}, but a running service is restarted, also by the undo. */
+    public Change.Run restart(Duration limit) {
+        Change.Run start = start(limit);
+        return new Change.Run(
+                start.command().replace("systemctl start ", "systemctl restart "),
+                isActive() ? start.purpose().replace("start ", "restart ") : start.purpose(),
+                restore().replace("systemctl start ", "systemctl restart "),
+                List.of(),
+                limit,
+                start.byHand().replace("enable --now ", "enable ") + " && systemctl restart " + name());
+    }
+
     /** Stops it now and keeps it from the next boot. */
     public Change.Run stop(Duration limit) {
         return new Change.Run("systemctl disable -q --now " + id, "stop and disable " + id, restore(), List.of(), limit)

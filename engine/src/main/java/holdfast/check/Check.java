@@ -1,5 +1,6 @@
 package holdfast.check;
 
+import holdfast.change.Remedy;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import java.util.List;
@@ -26,6 +27,20 @@ public sealed interface Check<F> {
         default Verdict judgeWritten(F facts, Policy policy) {
             return judge(facts, policy);
         }
+
+        /** The verdict that verifies a fix. It leaves out failures that the fix does not address. */
+        default Verdict judgeFixed(F facts, Policy policy) {
+            return judge(facts, policy);
+        }
+    }
+
+    /** A node check whose fix belongs on every member of a cluster once one member needs it or has it. */
+    interface OnAllMembers<F> extends OfNode<F> {
+        /** Whether the fix has been applied to this node. */
+        boolean isSetUp(F facts);
+
+        /** The fix for a member that passes. */
+        Remedy setUp(F facts, Policy policy);
     }
 
     /** A question about a cluster as one thing, answered from all members' facts together. */

@@ -43,6 +43,14 @@ public final class Judge {
         };
     }
 
+    /** The verdict that verifies a fix. */
+    public static <F> Verdict fixed(Check.OfNode<F> check, Source source, Policy policy) {
+        return switch (check.probe(policy).read(source)) {
+            case Reading.Known<F>(var facts) -> guarded(() -> check.judgeFixed(facts, policy));
+            case Reading.Unknown<F>(var why) -> new Verdict.Unknown(why);
+        };
+    }
+
     /** @param policy what is right for the cluster */
     public static <F> Verdict cluster(Check.OfCluster<F> check, List<Read> nodes, Policy policy) {
         return cluster(check, check::probe, nodes, policy);

@@ -124,9 +124,9 @@ public sealed interface Verdict {
             return new Fail(because, expected, actual, evidence, severity, advice, Optional.of(fix), whole);
         }
 
-        /** The first file of the remedy that is rendered from a template: what a scan shows of it. */
-        public Optional<Change.WriteFile> snippet() {
-            return remedy.flatMap(Remedy::written);
+        /** The files of the remedy that are rendered from templates: what a scan shows of it. */
+        public List<Change.WriteFile> snippets() {
+            return remedy.map(Remedy::written).orElse(List.of());
         }
 
         /** Where there is a remedy, what it would do: a plan and an advice never differ. */

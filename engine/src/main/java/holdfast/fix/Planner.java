@@ -106,11 +106,14 @@ public final class Planner {
         Map<ClusterResult, List<Proposal>> ofClusters = new LinkedHashMap<>();
         Map<ClusterResult, List<Proposal>> ofMembers = new LinkedHashMap<>();
         Map<String, Scan.Seen> seenOf = new LinkedHashMap<>();
+        Map<String, List<Finding>> extended = OtherMembers.of(scanned, checks);
         for (int i = 0; i < scanned.nodes().size(); i++) {
             NodeResult node = scanned.nodes().get(i);
             Scan.Seen seen = scanned.seen().get(i);
             seenOf.put(node.name(), seen);
-            for (Finding finding : node.findings()) {
+            List<Finding> findings = new ArrayList<>(node.findings());
+            findings.addAll(extended.getOrDefault(node.name(), List.of()));
+            for (Finding finding : findings) {
                 propose(node.name(), finding, refusals)
                         .map(steps -> new Proposal(seen, finding, steps))
                         .ifPresent(proposal -> {
@@ -239,7 +242,7 @@ public final class Planner {
     }
 
     private static Optional<Remedy.Steps> propose(String target, Finding finding, List<Refusal> refusals) {
-        if (finding.status() != Finding.Status.FAIL || finding.remedy().isEmpty()) {
+        if (finding.status() == Finding.Status.WAIVED || finding.remedy().isEmpty()) {
             return Optional.empty();
         }
         return switch (finding.remedy().get()) {

@@ -243,7 +243,7 @@ final class Proof {
         for (Assignment node : nodes) {
             if (sources.get(node.target().name()) instanceof Reading.Known<Source>(var source)) {
                 Optional<String> trouble =
-                        trouble(check, node.target().name(), Judge.node(check, source, node.policy()));
+                        trouble(check, node.target().name(), Judge.fixed(check, source, node.policy()));
                 if (trouble.isPresent()) {
                     return trouble;
                 }

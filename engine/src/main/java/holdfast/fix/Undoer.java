@@ -173,6 +173,11 @@ public final class Undoer {
             if (!left && isBack(entry, files)) {
                 return Optional.empty();
             }
+            List<PlannedCommand> commands = new ArrayList<>();
+            if (!left) {
+                commands.addAll(commands(run, entry));
+                commands.addAll(LegacyFail2ban.commands(entry, kept, session));
+            }
             Reading<Membership> membership = membership(session);
             Optional<String> cluster = membership instanceof Reading.Known<Membership>(var known) && known.clustered()
                     ? Optional.of(known.clusterName().orElse("without a name"))
@@ -187,8 +192,9 @@ public final class Undoer {
                     entry.guarded(),
                     List.of(),
                     files,
-                    left ? List.of() : commands(run, entry),
+                    commands,
                     entry.validations().stream()
+                            .filter(one -> !LegacyFail2ban.replaces(one.command()))
                             // What was validated by itself, and goes now, cannot be asked about.
                             .filter(one -> files.stream()
                                     .noneMatch(file -> !file.keptOnNode()
@@ -199,6 +205,7 @@ public final class Undoer {
                     left
                             ? List.of()
                             : entry.reloads().stream()
+                                    .filter(one -> !LegacyFail2ban.replaces(one.command()))
                                     .map(one -> new Change.Reload(one.command(), one.purpose()))
                                     .toList(),
                     List.of(),

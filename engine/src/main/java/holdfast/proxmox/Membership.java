@@ -112,6 +112,13 @@ public record Membership(
 
     /** The addresses of the other members, as pmxcfs and corosync know them. */
     public Map<String, List<String>> peerAddresses() {
+        Map<String, List<String>> peers = memberAddresses();
+        peers.remove(nodeName);
+        return peers;
+    }
+
+    /** The addresses of all members, including this node. */
+    public Map<String, List<String>> memberAddresses() {
         Map<String, List<String>> peers = new LinkedHashMap<>();
         if (members instanceof Reading.Known<Members>(var known)) {
             known.nodes()
@@ -126,7 +133,6 @@ public record Membership(
                         list.add(address);
                     }
                 })));
-        peers.remove(nodeName);
         return peers;
     }
 

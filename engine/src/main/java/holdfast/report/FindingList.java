@@ -307,8 +307,8 @@ final class FindingList {
         List<String> advice = finding.advice();
         page.raw("<ol>");
         for (int i = 0; i < Math.min(advice.size(), EVIDENCE); i++) {
-            if (i == Math.min(advice.size(), EVIDENCE) - 1 && finding.snippet().isPresent()) {
-                Finding.RenderedFile file = finding.snippet().get();
+            boolean last = i == Math.min(advice.size(), EVIDENCE) - 1;
+            for (Finding.RenderedFile file : last ? finding.files() : List.<Finding.RenderedFile>of()) {
                 page.raw("<li>Write <code>")
                         .text(file.path(), 300)
                         .raw("</code>:<pre tabindex=\"0\">\n")

@@ -7,6 +7,7 @@ import holdfast.text.Digests;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A verdict on a node or cluster, as reports show it.
@@ -88,8 +89,34 @@ public record Finding(
         return status == Status.FAIL && waiver.isPresent();
     }
 
-    /** A file as it would stand on the node. */
-    public record RenderedFile(String path, String content) {}
+    /** All files that the advice asks to write. */
+    public List<RenderedFile> files() {
+        return snippet.stream()
+                .flatMap(first -> Stream.concat(Stream.of(first), first.others().stream()))
+                .toList();
+    }
+
+    /**
+     * A file as it would stand on the node.
+     *
+     * @param others the other files of the same fix
+     */
+    public record RenderedFile(String path, String content, List<RenderedFile> others) {
+        public RenderedFile {
+            others = List.copyOf(others);
+        }
+
+        public RenderedFile(String path, String content) {
+            this(path, content, List.of());
+        }
+
+        /** The first of these files, with the rest as its {@link #others}. */
+        public static Optional<RenderedFile> of(List<RenderedFile> files) {
+            return files.stream()
+                    .findFirst()
+                    .map(first -> new RenderedFile(first.path(), first.content(), files.subList(1, files.size())));
+        }
+    }
 
     /** What came out of a check. */
     public enum Status {

@@ -90,9 +90,11 @@ final class Findings {
                                 said.asBefore().stream())
                         .toList(),
                 fail.advice().stream().map(Clean::block).map(interner::intern).toList(),
-                fail.snippet()
-                        .map(snippet -> interner.intern(new Finding.RenderedFile(
-                                snippet.path(), templates.render(snippet.template(), snippet.model())))),
+                Finding.RenderedFile.of(fail.snippets().stream()
+                                .map(file -> new Finding.RenderedFile(
+                                        file.path(), templates.render(file.template(), file.model())))
+                                .toList())
+                        .map(interner::intern),
                 isForFix ? fail.remedy() : Optional.empty(),
                 waiver,
                 status == Finding.Status.FAIL && fail.remedy().orElse(null) instanceof Remedy.Steps,

@@ -32,6 +32,7 @@ public record Advice(String say, String copy) {
             "dpkg",
             "du",
             "echo",
+            "fail2ban-client",
             "false",
             "findmnt",
             "grep",

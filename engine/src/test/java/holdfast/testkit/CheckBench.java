@@ -96,8 +96,8 @@ public final class CheckBench {
             assertThat(failed.actual()).as("what is there instead").isNotBlank();
             assertThat(failed.advice()).as("what mends it").isNotEmpty();
             failed.remedy().ifPresent(CheckBench::isWellFormed);
-            failed.snippet()
-                    .ifPresent(
+            failed.snippets()
+                    .forEach(
                             snippet -> assertThat(new Templates(check.getClass().getClassLoader())
                                             .render(snippet.template(), snippet.model()))
                                     .isNotBlank());
@@ -217,12 +217,12 @@ public final class CheckBench {
     /** The failure offers a file with exactly this text. */
     public CheckBench offers(String path, String text) {
         assertThat(judged()).isInstanceOfSatisfying(Verdict.Fail.class, failed -> {
-            assertThat(failed.snippet()).isPresent();
-            assertThat(failed.snippet().orElseThrow().path()).isEqualTo(path);
+            assertThat(failed.snippets()).isNotEmpty();
+            assertThat(failed.snippets().getFirst().path()).isEqualTo(path);
             assertThat(new Templates(check.getClass().getClassLoader())
                             .render(
-                                    failed.snippet().orElseThrow().template(),
-                                    failed.snippet().orElseThrow().model()))
+                                    failed.snippets().getFirst().template(),
+                                    failed.snippets().getFirst().model()))
                     .isEqualTo(text);
         });
         return this;

@@ -2,14 +2,17 @@ package holdfast.checks.host;
 
 import static holdfast.check.Verdict.fail;
 import static holdfast.check.Verdict.pass;
+import static holdfast.check.Verdict.unknown;
 
 import holdfast.access.FailedLogins;
 import holdfast.access.FailedLogins.Door;
 import holdfast.access.FailedLogins.Guesser;
+import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
+import holdfast.checks.host.Fail2banState.JailState;
 import holdfast.netfilter.Answer;
 import holdfast.netfilter.KernelRules;
 import holdfast.netfilter.PacketFilter;
@@ -19,9 +22,11 @@ import holdfast.probe.Reading;
 import holdfast.proxmox.Membership;
 import holdfast.text.Cidr;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Whoever guesses passwords is stopped, by whatever means: what counts is that he could not go on. */
 @CheckInfo(
@@ -35,41 +40,194 @@ import java.util.Optional;
             "HomeSecExplorer Proxmox Hardening Guide 2.3.3",
             "Proxmox VE Wiki, Fail2ban"
         })
-public final class BruteForce implements Check.OfNode<BruteForce.Facts> {
+public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
 
-    record Facts(FailedLogins logins, Reading<PacketFilter> filter, Reading<Membership> membership) {}
+    /** @param fail2ban empty where it is not installed */
+    record Facts(
+            FailedLogins logins,
+            Optional<Fail2banState> fail2ban,
+            Reading<PacketFilter> filter,
+            Reading<Membership> membership) {}
 
     private static final int HOURS = 24;
 
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
-                FailedLogins.probe(HOURS),
+                Probe.both(FailedLogins.probe(HOURS), Fail2banState.PROBE, Map::entry),
                 Probe.both(Probe.attempt(KernelRules.PROBE), Probe.attempt(Membership.PROBE), Map::entry),
-                (logins, both) -> new Facts(logins, both.getKey().then(KernelRules::understood), both.getValue()));
+                (own, both) -> new Facts(
+                        own.getKey(), own.getValue(), both.getKey().then(KernelRules::understood), both.getValue()));
     }
 
     @Override
     public Verdict judge(Facts facts, Policy policy) {
-        List<String> free = facts.logins().unstopped().stream()
+        Verdict jails = judgeFixed(facts, policy);
+        if (jails instanceof Verdict.Fail) {
+            return jails;
+        }
+        List<Guesser> unstopped = facts.logins().unstopped().stream()
+                .filter(guesser -> !predatesJail(facts, guesser))
+                .toList();
+        List<Guesser> free = unstopped.stream()
                 .filter(guesser -> !isShutOut(facts.filter(), guesser, policy))
-                .map(guesser -> "%s, by %s".formatted(guesser.address(), guesser.door().words))
                 .toList();
         if (free.isEmpty()) {
-            return pass(
-                    facts.logins().failures().isEmpty()
-                            ? "nobody has guessed for a day"
-                            : facts.logins().unstopped().isEmpty()
-                                    ? "nobody could guess a hundred times in an hour"
-                                    : "whoever guessed a hundred times in an hour is shut out now");
+            return jails instanceof Verdict.Unknown
+                    ? jails
+                    : pass(
+                            facts.logins().failures().isEmpty()
+                                    ? "nobody has guessed for a day"
+                                    : unstopped.isEmpty()
+                                            ? "nobody could guess a hundred times in an hour"
+                                            : "whoever guessed a hundred times in an hour is shut out now");
         }
+        List<String> evidence = free.stream()
+                .map(guesser -> "%s, by %s".formatted(guesser.address(), guesser.door().words))
+                .toList();
         return fail(
                         "%s could guess more than a hundred times in an hour%s",
-                        free.getFirst(), free.size() > 1 ? ", and %d more".formatted(free.size() - 1) : "")
+                        evidence.getFirst(), free.size() > 1 ? ", and %d more".formatted(free.size() - 1) : "")
                 .expected("a ban after a few failures")
                 .actual("none")
-                .evidence(free)
-                .remedy(Fail2ban.remedy(facts, policy));
+                .evidence(evidence)
+                .remedy(remedy(facts, free, policy));
+    }
+
+    /** Evaluates the jails that holdfast has written, with or without an attack. */
+    @Override
+    public Verdict judgeFixed(Facts facts, Policy policy) {
+        if (!isSetUp(facts)) {
+            return pass("holdfast has not set up fail2ban");
+        }
+        Optional<List<Cidr>> required = requiredExemptions(facts, policy);
+        List<String> faults = faults(
+                facts.fail2ban().orElseThrow(),
+                required.orElse(List.of()),
+                policy.pveproxy().port());
+        if (!faults.isEmpty()) {
+            return fail("%s", faults.getFirst())
+                    .expected("running jails for all SSH and API ports that exempt members and admin networks")
+                    .actual(faults.getFirst())
+                    .evidence(faults)
+                    .remedy(setUp(facts, policy));
+        }
+        return required.isPresent()
+                ? pass("the fail2ban jails are running")
+                : unknown("fail2ban's exemptions could not be verified because the members' addresses are unknown");
+    }
+
+    private static List<String> faults(Fail2banState state, List<Cidr> required, int apiPort) {
+        if (!state.outdated().isEmpty()) {
+            return List.of("%s is an outdated fail2ban jail that can ban cluster members and administrators"
+                    .formatted(state.outdated().getFirst()));
+        }
+        if (!state.unit().isActive() || state.unit().unitFile().equals("disabled")) {
+            return List.of("fail2ban.service is %s and %s"
+                    .formatted(state.unit().active(), state.unit().unitFile()));
+        }
+        List<String> faults = new ArrayList<>();
+        for (String name : List.of(Fail2ban.SSH_JAIL, Fail2ban.API_JAIL)) {
+            if (state.running().stream().noneMatch(jail -> jail.name().equals(name))) {
+                faults.add("the fail2ban jail %s is not running".formatted(name));
+            }
+        }
+        for (JailState jail : state.running()) {
+            required.stream()
+                    .filter(network -> !jail.exempts(network))
+                    .forEach(network ->
+                            faults.add("the fail2ban jail %s does not exempt %s".formatted(jail.name(), network)));
+            List<Integer> ports = switch (jail.name()) {
+                case Fail2ban.SSH_JAIL -> state.sshPorts();
+                case Fail2ban.API_JAIL -> List.of(apiPort);
+                default -> List.of();
+            };
+            ports.stream()
+                    .filter(port -> !jail.blocks(port))
+                    .forEach(port ->
+                            faults.add("the fail2ban jail %s does not block port %d".formatted(jail.name(), port)));
+        }
+        return faults;
+    }
+
+    @Override
+    public boolean isSetUp(Facts facts) {
+        return facts.fail2ban()
+                .filter(state -> state.managed() || !state.outdated().isEmpty())
+                .isPresent();
+    }
+
+    @Override
+    public Remedy setUp(Facts facts, Policy policy) {
+        if (facts.fail2ban().isEmpty()) {
+            return Fail2ban.notInstalled();
+        }
+        return requiredExemptions(facts, policy)
+                .map(required -> Fail2ban.remedy(
+                        facts.fail2ban().get(), required, policy.pveproxy().port()))
+                .orElseGet(() -> Remedy.refused(
+                        "the addresses of the cluster members could not be read, so they could be banned",
+                        "make sure that /etc/pve is available: systemctl status pve-cluster"));
+    }
+
+    /** Restarting fail2ban stops no address that is exempt, or that the running jails have already missed. */
+    private Remedy remedy(Facts facts, List<Guesser> free, Policy policy) {
+        List<Cidr> required = requiredExemptions(facts, policy).orElse(List.of());
+        if (free.stream()
+                .allMatch(guesser -> isExempt(required, guesser)
+                        || jails(facts, guesser).anyMatch(jail -> isExempt(jail.exempt(), guesser)))) {
+            return Remedy.refused(
+                    "%s is exempt from bans, as a cluster member, by firewall.admin_networks or by fail2ban's ignoreip"
+                            .formatted(free.getFirst().address()),
+                    "find and stop the client at that address: holdfast access failures");
+        }
+        return isSetUp(facts)
+                ? Remedy.refused(
+                        "fail2ban is set up but did not stop " + free.getFirst().address(),
+                        "check maxretry, findtime and bantime, and look for errors: grep -v INFO /var/log/fail2ban.log")
+                : setUp(facts, policy);
+    }
+
+    /** The members, their migration networks and the admin networks; empty if some are unknown. */
+    private static Optional<List<Cidr>> requiredExemptions(Facts facts, Policy policy) {
+        if (!(facts.membership() instanceof Reading.Known<Membership>(var membership))
+                || (membership.clustered() && membership.members() instanceof Reading.Unknown)) {
+            return Optional.empty();
+        }
+        return facts.fail2ban()
+                .map(Fail2banState::clusterNetworks)
+                .orElse(Optional.of(List.of()))
+                .map(networks -> Stream.of(
+                                policy.firewall().adminNetworks().stream(),
+                                membership.memberAddresses().values().stream()
+                                        .flatMap(List::stream)
+                                        .flatMap(address -> Cidr.parse(address).stream()),
+                                networks.stream())
+                        .flatMap(part -> part)
+                        .distinct()
+                        .toList());
+    }
+
+    /** Whether the failures began before fail2ban started, and one of its jails would ban the address now. */
+    private static boolean predatesJail(Facts facts, Guesser guesser) {
+        return facts.fail2ban()
+                        .flatMap(Fail2banState::started)
+                        .filter(guesser.since()::isBefore)
+                        .isPresent()
+                && jails(facts, guesser).anyMatch(jail -> !isExempt(jail.exempt(), guesser));
+    }
+
+    /** The enabled jails for the service that is attacked, recognized by their names. */
+    private static Stream<JailState> jails(Facts facts, Guesser guesser) {
+        return facts.fail2ban().flatMap(Fail2banState::configured).orElse(List.of()).stream()
+                .filter(jail ->
+                        jail.name().matches(guesser.door() == Door.SSH ? "(?i).*ssh.*" : "(?i).*(proxmox|pve).*"));
+    }
+
+    private static boolean isExempt(List<Cidr> networks, Guesser guesser) {
+        return Cidr.address(guesser.address())
+                .filter(address -> networks.stream().anyMatch(network -> network.contains(address)))
+                .isPresent();
     }
 
     /** Whether the kernel lets nothing of him in any more. */

@@ -1,70 +1,174 @@
 package holdfast.checks.host;
 
+import holdfast.access.FailedLogins;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
-import holdfast.policy.Policy;
-import holdfast.probe.Reading;
-import holdfast.proxmox.Membership;
+import holdfast.checks.host.Fail2banState.JailState;
 import holdfast.text.Cidr;
+import holdfast.text.Printable;
+import holdfast.text.Shell;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Has fail2ban see the logins that fail on a node of Proxmox VE: its own filters know none of pvedaemon's lines, and Debian's unit of
- * sshd has another name.
- */
+/** The fix that sets up fail2ban for SSH and the Proxmox VE API. */
 public final class Fail2ban {
 
     public static final String FILTER = "/etc/fail2ban/filter.d/holdfast-proxmox.conf";
-    public static final String JAIL = "/etc/fail2ban/jail.d/holdfast.conf";
+
+    /** fail2ban reads jail.conf, jail.d/*.conf, jail.local and jail.d/*.local, and the last value wins. */
+    public static final String JAIL = "/etc/fail2ban/jail.d/zz-holdfast.local";
+
+    /** Read first: the jails extend {@code ignoreip}, which is an error unless some file defines it. */
+    public static final String DEFAULTS = "/etc/fail2ban/jail.d/0-holdfast.conf";
+
+    /** Written by earlier versions. jail.local overrides its exemptions, and it overrides those of other files. */
+    static final String OUTDATED_JAIL = "/etc/fail2ban/jail.d/holdfast.conf";
+
+    /** Keeps members exempt when a rollback or undo restores {@link #OUTDATED_JAIL}. */
+    static final String UNDO_EXEMPTIONS = "/etc/fail2ban/jail.d/zz-holdfast-exemptions.local";
+
+    static final String SSH_JAIL = "sshd";
+    static final String API_JAIL = "holdfast-proxmox";
+
+    private static final Duration LIMIT = Duration.ofSeconds(45);
 
     /** The filter's text is always the same. */
     public record Filter() {}
 
+    /** The text of the defaults is always the same. */
+    public record Defaults() {}
+
     /**
-     * @param port the API's
-     * @param exempt who is never shut out
+     * @param port the API's port
+     * @param exempt the networks that are never banned
+     * @param sshPorts the ports that sshd listens on
+     * @param otherJails the operator's own enabled jails, which get the same exemptions
      */
-    public record Jail(int port, List<Cidr> exempt) {
+    public record Jail(int port, List<Cidr> exempt, List<Integer> sshPorts, List<JailName> otherJails) {
         public Jail {
             exempt = List.copyOf(exempt);
+            sshPorts = List.copyOf(sshPorts);
+            otherJails = List.copyOf(otherJails);
+        }
+    }
+
+    /** A jail name that is safe as a section header. */
+    public record JailName(String text) implements Printable {
+        public JailName {
+            if (!isValid(text)) {
+                throw new IllegalArgumentException("not a valid fail2ban jail name");
+            }
+        }
+
+        static boolean isValid(String text) {
+            return text.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,63}");
         }
     }
 
     private Fail2ban() {}
 
-    static Remedy remedy(BruteForce.Facts facts, Policy policy) {
-        if (!facts.logins().hasFail2ban()) {
-            return Remedy.refused(
-                    "holdfast installs nothing on a node, and fail2ban is not there",
-                    "apt install fail2ban",
-                    "then let holdfast set it up: holdfast fix --checks host.brute-force");
-        }
-        if (!(facts.membership() instanceof Reading.Known<Membership>(var membership))) {
-            return Remedy.refused(
-                    "who the cluster's members are is not known, and they must never be shut out",
-                    "mend what keeps the node from answering, and scan again");
-        }
-        List<Cidr> exempt = Stream.of(
-                        policy.firewall().adminNetworks().stream(),
-                        membership.peerAddresses().values().stream()
-                                .flatMap(List::stream)
-                                .flatMap(address -> Cidr.parse(address).stream()),
-                        Optional.of(facts.logins().client()).flatMap(Cidr::parse).stream())
-                .flatMap(networks -> networks)
-                .distinct()
-                .toList();
-        return Remedy.steps(
-                        new Change.WriteFile(FILTER, "host/fail2ban-filter.conf", new Filter()),
-                        new Change.WriteFile(
-                                JAIL,
-                                "host/fail2ban-jail.conf",
-                                new Jail(policy.pveproxy().port(), exempt)),
-                        new Change.Validate("fail2ban-client -t", "fail2ban accepts its files"),
-                        new Change.Reload("systemctl restart fail2ban.service", "fail2ban reads its files"))
-                .guarded()
-                .noting(
-                        "after five failures an address is shut out for an hour, but for members, firewall.admin_networks and where this run comes from");
+    static Remedy notInstalled() {
+        return Remedy.refused(
+                "fail2ban is not installed, and holdfast does not install it",
+                "apt install fail2ban python3-systemd",
+                "then let holdfast set it up: holdfast fix --checks host.brute-force");
     }
+
+    /** @param required the networks that must never be banned */
+    static Remedy remedy(Fail2banState state, List<Cidr> required, int apiPort) {
+        if (state.configured().isEmpty()) {
+            return Remedy.refused("fail2ban rejects its current configuration", "show the error: fail2ban-client -t");
+        }
+        if (state.sshPorts().isEmpty()) {
+            return Remedy.refused("the ports of sshd could not be determined", "show the error: sshd -T");
+        }
+        List<String> others = state.configured().get().stream()
+                .map(JailState::name)
+                .filter(name -> !name.equals(SSH_JAIL) && !name.equals(API_JAIL))
+                .toList();
+        if (!others.stream().allMatch(JailName::isValid)) {
+            return Remedy.refused(
+                    "a fail2ban jail has a name that holdfast cannot write",
+                    "use only letters, digits, '.', '_' and '-' in jail names");
+        }
+        Jail jail = new Jail(
+                apiPort,
+                Stream.of(required.stream(), state.client().stream(), state.outdatedExempt().stream())
+                        .flatMap(networks -> networks)
+                        .filter(network -> !network.isLoopback())
+                        .distinct()
+                        .toList(),
+                state.sshPorts(),
+                others.stream().map(JailName::new).toList());
+        Remedy.Steps steps = Remedy.steps(changes(state, jail).toArray(Change[]::new))
+                .guarded()
+                .noting("five failed API logins within an hour ban an address for an hour. SSH keeps the node's own"
+                        + " limits: by default, five failures within ten minutes ban an address for ten minutes")
+                .noting("no jail bans cluster members, firewall.admin_networks or this run's address, and existing"
+                        + " exemptions are kept");
+        return state.outdated().isEmpty()
+                ? steps
+                : steps.noting(
+                        "a rollback or undo restores the outdated jail with the exemptions in %s", UNDO_EXEMPTIONS);
+    }
+
+    /**
+     * Commands instead of a validation and a reload: an undo repeats those, which would start a stopped fail2ban without
+     * exemptions.
+     */
+    private static List<Change> changes(Fail2banState state, Jail jail) {
+        List<Change> changes = new ArrayList<>();
+        changes.add(new Change.WriteFile(FILTER, "host/fail2ban-filter.conf", new Filter()));
+        if (!state.hasDefaultIgnoreip()) {
+            changes.add(new Change.WriteFile(DEFAULTS, "host/fail2ban-defaults.conf", new Defaults()));
+        }
+        changes.add(new Change.WriteFile(JAIL, "host/fail2ban-jail.conf", jail));
+        if (!state.outdated().isEmpty()) {
+            changes.add(new Change.Run(
+                    "rm -f " + String.join(" ", state.outdated()),
+                    "remove the outdated jail",
+                    "",
+                    state.outdated(),
+                    LIMIT));
+        }
+        changes.add(new Change.Run("fail2ban-client -t", "validate fail2ban's configuration", "", List.of(), LIMIT));
+        Change.Run restart = state.unit().restart(LIMIT);
+        changes.add(
+                state.outdated().equals(List.of(OUTDATED_JAIL))
+                        ? new Change.Run(
+                                "rm -f %s && %s".formatted(UNDO_EXEMPTIONS, restart.command()),
+                                restart.purpose(),
+                                "%s && %s".formatted(writeExemptions(jail), restart.undo()),
+                                List.of(),
+                                LIMIT,
+                                restart.byHand())
+                        : restart);
+        changes.add(new Change.Run(
+                        TEST_LINES, "verify that each jail counts a test line", "", List.of(), LIMIT.multipliedBy(2))
+                .byHand(""));
+        return changes;
+    }
+
+    private static String writeExemptions(Jail jail) {
+        String format = "# Written by holdfast for the check host.brute-force.\\n[%s]\\nignoreip = %%(known/ignoreip)s "
+                + jail.exempt().stream().map(Cidr::text).collect(Collectors.joining(" ")) + "\\n";
+        String jails = Stream.concat(
+                        Stream.of(SSH_JAIL, API_JAIL),
+                        jail.otherJails().stream().map(JailName::text))
+                .map(Shell::quote)
+                .collect(Collectors.joining(" "));
+        return "printf %s %s >%s".formatted(Shell.quote(format), jails, UNDO_EXEMPTIONS);
+    }
+
+    /** One line for each jail, so that nothing is banned and none of the operator's ban actions runs. */
+    private static final String TEST_LINES = """
+            total() { fail2ban-client status $1 2>&1 | sed -n 's/.*Total failed:[^0-9]*//p' | grep .; }
+            await() { for i in $(seq 15); do [ "$(total $1 || echo -1)" -gt $2 ] && return; sleep 1; done; echo "the jail $1 $3"; exit 1; }
+            counts() { await $1 -1 'did not start: is python3-systemd installed?'; n=$(total $1); logger -i -t $2 "$3"; await $1 $n 'did not count the test line'; }
+            counts sshd sshd 'Connection closed by authenticating user holdfast-test ADDRESS port 1 [preauth]'
+            counts holdfast-proxmox pvedaemon 'authentication failure; rhost=ADDRESS user=holdfast-test msg=test'
+            """.replace("ADDRESS", FailedLogins.TEST_ADDRESS);
 }

@@ -7,54 +7,140 @@ import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.change.Change;
+import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.text.Cidr;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class BruteForceTest {
 
-    private static FakeSource told(String unstopped) {
-        return told(unstopped, "installed");
+    private static final String ATTACK = "ssh\t203.0.113.9\t1795390000\n";
+    private static final String ADMINS = "198.51.100.0/24";
+
+    private static final Map<String, String> STOPPED = Map.ofEntries(
+            Map.entry("unit", "LoadState=loaded\nActiveState=inactive\nUnitFileState=disabled\n"),
+            Map.entry("started", ""),
+            Map.entry("managed", ""),
+            Map.entry("outdated", ""),
+            Map.entry("outdated-exempt", ""),
+            Map.entry("default-ignoreip", ""),
+            Map.entry("client", "192.0.2.7"),
+            Map.entry("configured", "sshd\t\t\n"),
+            Map.entry("running", ""),
+            Map.entry("ssh-ports", "22 2222 22"),
+            Map.entry("networks", ""));
+
+    private static final Map<String, String> SET_UP = with(
+            STOPPED,
+            Map.of(
+                    "unit", "LoadState=loaded\nActiveState=active\nUnitFileState=enabled\n",
+                    "started", "1795391000",
+                    "managed", "yes",
+                    "configured", "holdfast-proxmox\t%1$s\t\nsshd\t%1$s\t\n".formatted(ADMINS),
+                    "running", "holdfast-proxmox\t%1$s\t8006\nsshd\t%1$s\t22 2222\n".formatted(ADMINS)));
+
+    private static Map<String, String> with(Map<String, String> base, Map<String, String> changed) {
+        Map<String, String> all = new HashMap<>(base);
+        all.putAll(changed);
+        return all;
     }
 
-    private static FakeSource told(String unstopped, String fail2ban) {
-        return new FakeSource()
+    /** @param fail2ban the sections of the probe; none where it is not installed */
+    private static CheckBench node(String unstopped, Map<String, String> fail2ban) {
+        String state = fail2ban.entrySet().stream()
+                .map(entry -> section(entry.getKey(), entry.getValue()))
+                .collect(Collectors.joining());
+        FakeSource source = new FakeSource()
                 .answers(
                         "access.failed-logins",
                         section("failed", "")
                                 + section("broken", "")
                                 + section("unstopped", unstopped)
-                                + section("fail2ban", fail2ban)
-                                + section("client", "192.0.2.7")
                                 + section("since", "1795300000")
                                 + section("left", "0")
                                 + finished())
+                .answers("host.fail2ban", (state.isEmpty() ? absent("unit") : state) + finished())
                 .silent("firewall.rules", "it was not answered")
                 .answers("cluster.members", "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n")
                 .answers("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"));
+        return bench(new BruteForce(), source).under("firewall: { admin_networks: [%s] }".formatted(ADMINS));
     }
 
     @Test
-    void whereNobodyCouldGoOnAllIsWell() {
-        bench(new BruteForce(), told("")).passesThoughUnread("nobody has guessed for a day");
+    void passesWithoutAnAttack() {
+        for (Map<String, String> state : List.of(Map.<String, String>of(), STOPPED, SET_UP)) {
+            node("", state).passesThoughUnread("nobody has guessed for a day");
+        }
     }
 
     @Test
-    void whoCouldGoOnIsNamed() {
-        bench(new BruteForce(), told("ssh\t203.0.113.9\t1795390000\napi\t2001:db8::9\t1795390000\n"))
+    void jailCoversAllSshPortsMigrationNetworksAndTheOperatorsJails() {
+        node(
+                        ATTACK + "api\t2001:db8::9\t1795390000\n",
+                        with(STOPPED, Map.of("configured", "recidive\t\t\nsshd\t\t\n", "networks", "10.9.0.1/24")))
                 .fails("203.0.113.9, by SSH could guess more than a hundred times in an hour, and 1 more")
-                .under("firewall: { admin_networks: [198.51.100.0/24] }")
-                .mendedBy(steps -> assertThat(steps.changes())
-                        .filteredOn(Change.WriteFile.class::isInstance)
-                        .extracting(change -> ((Change.WriteFile) change).model())
+                .mendedBy(steps -> assertThat(steps.written())
+                        .extracting(Change.WriteFile::model)
                         .contains(new Fail2ban.Jail(
                                 8006,
-                                Stream.of("198.51.100.0/24", "192.0.2.7")
+                                Stream.of(ADMINS, "10.9.0.0/24", "192.0.2.7")
                                         .flatMap(network -> Cidr.parse(network).stream())
-                                        .toList())));
-        bench(new BruteForce(), told("ssh\t203.0.113.9\t1795390000\n", ""))
-                .refusesToMend("fail2ban is not there")
-                .advising("apt install fail2ban");
+                                        .toList(),
+                                List.of(22, 2222),
+                                List.of(new Fail2ban.JailName("recidive")))));
+    }
+
+    @Test
+    void ignoreipInJailConfIsNotOverridden() {
+        node(ATTACK, with(STOPPED, Map.of("default-ignoreip", "yes")))
+                .mendedBy(steps -> assertThat(steps.written())
+                        .extracting(Change.WriteFile::path)
+                        .containsExactly(Fail2ban.FILTER, Fail2ban.JAIL));
+    }
+
+    @Test
+    void fixIsRefusedWithoutFail2ban() {
+        node(ATTACK, Map.of()).refusesToMend("fail2ban is not installed").advising("apt install fail2ban");
+    }
+
+    @Test
+    void unsafeJailNameIsNeverWritten() {
+        node(ATTACK, with(STOPPED, Map.of("configured", "a]b\t\t\n"))).refusesToMend("a name that holdfast cannot");
+    }
+
+    @Test
+    void restartClearsOnlyAddressesThatWouldBeBanned() {
+        node(ATTACK, SET_UP).passesThoughUnread("");
+        node("api\t198.51.100.66\t1795390000\n", SET_UP)
+                .fails("198.51.100.66")
+                .refusesToMend("198.51.100.66 is exempt");
+    }
+
+    @Test
+    void attackThatRunningJailsMissedIsNotHiddenByAnotherRestart() {
+        node("ssh\t203.0.113.9\t1795392000\n", SET_UP).refusesToMend("did not stop 203.0.113.9");
+    }
+
+    @Test
+    void outdatedJailFailsWithoutAnAttack() {
+        node("", with(STOPPED, Map.of("outdated", Fail2ban.OUTDATED_JAIL)))
+                .fails("is an outdated fail2ban jail")
+                .mendedBy(steps -> {});
+    }
+
+    @Test
+    void runningJailsAreVerified() {
+        node("", with(SET_UP, Map.of("running", "holdfast-proxmox\t::1\t8006\nsshd\t198.51.0.0/16\t22\n")))
+                .fails("the fail2ban jail holdfast-proxmox does not exempt " + ADMINS)
+                .showing("the fail2ban jail sshd does not block port 2222")
+                .notShowing("sshd does not exempt");
+        node("", with(SET_UP, Map.of("running", ""))).fails("the fail2ban jail sshd is not running");
+        node("", with(SET_UP, Map.of("unit", "LoadState=loaded\nActiveState=active\nUnitFileState=disabled\n")))
+                .fails("fail2ban.service is active and disabled");
     }
 }

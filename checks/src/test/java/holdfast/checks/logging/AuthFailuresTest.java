@@ -19,8 +19,6 @@ final class AuthFailuresTest {
                         section("failed", failed)
                                 + section("broken", broken)
                                 + section("unstopped", "")
-                                + section("fail2ban", "")
-                                + section("client", "192.0.2.7")
                                 + section("since", "1795300000")
                                 + section("left", "0")
                                 + finished());

@@ -272,8 +272,8 @@ public final class ConsoleView {
         List<String> advice = finding.advice();
         String label = "fix";
         for (int i = 0; i < advice.size(); i++) {
-            if (i == advice.size() - 1 && finding.snippet().isPresent()) {
-                Finding.RenderedFile file = finding.snippet().get();
+            boolean last = i == advice.size() - 1;
+            for (Finding.RenderedFile file : last ? finding.files() : List.<Finding.RenderedFile>of()) {
                 labelled(label, "write " + file.path() + (verbose ? ":" : " (its text: -v)"));
                 if (verbose) {
                     file.content().lines().forEach(line -> out.println(" ".repeat(INDENT + 14) + line));

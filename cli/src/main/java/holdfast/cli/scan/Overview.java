@@ -200,8 +200,8 @@ final class Overview {
         List<String> advice = finding.advice();
         for (int i = 0; i < advice.size(); i++) {
             if (i == advice.size() - 1) {
-                finding.snippet()
-                        .ifPresent(file -> steps.print("write %s (its text: -v)".formatted(Clean.line(file.path()))));
+                finding.files()
+                        .forEach(file -> steps.print("write %s (its text: -v)".formatted(Clean.line(file.path()))));
             }
             steps.print(Clean.block(advice.get(i)));
         }

@@ -166,6 +166,7 @@ final class UndoTest extends OwnState {
                         .file("/state/sudo", "otto\n")),
         GUESSER("host.brute-force", "", (c, node) -> {
             long now = Instant.now().getEpochSecond();
+            node.file("/etc/fail2ban/jail.conf", "");
             node.file(
                     "/state/journal",
                     IntStream.range(0, 120)
@@ -262,7 +263,7 @@ final class UndoTest extends OwnState {
                         .filter(line -> !line.isEmpty())
                         .sorted()
                         .collect(Collectors.joining("\n")));
-        for (String service : Set.of("chrony", "systemd-timesyncd", "pveproxy", "pve-firewall")) {
+        for (String service : Set.of("chrony", "fail2ban", "systemd-timesyncd", "pveproxy", "pve-firewall")) {
             state.put(
                     service,
                     node.has("/state/" + service)

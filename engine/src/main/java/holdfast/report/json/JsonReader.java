@@ -293,8 +293,7 @@ public final class JsonReader {
                 actual,
                 evidence,
                 finding.optional("advice").isPresent() ? finding.texts("advice") : List.of(),
-                finding.optional("snippet")
-                        .map(file -> new Finding.RenderedFile(file.text("path"), file.text("content"))),
+                finding.optional("snippet").map(JsonReader::file),
                 Optional.empty(),
                 finding.optional("waiver").map(JsonReader::waiver),
                 finding.at("fixable").bool(),
@@ -306,6 +305,13 @@ public final class JsonReader {
                                 severity,
                                 String.join("\n", List.of(message, expected, actual)) + "\n"
                                         + String.join("\n", evidence))));
+    }
+
+    private static Finding.RenderedFile file(Value file) {
+        return new Finding.RenderedFile(
+                file.text("path"),
+                file.text("content"),
+                file.optional("others").isPresent() ? file.list("others", JsonReader::file) : List.of());
     }
 
     private static AppliedChange change(Value change) {

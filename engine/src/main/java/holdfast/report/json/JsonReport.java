@@ -255,6 +255,14 @@ public final class JsonReport {
             JsonObject snippet = json.putObject("snippet");
             snippet.put("path", finding.snippet().get().path());
             snippet.put("content", finding.snippet().get().content());
+            if (!finding.snippet().get().others().isEmpty()) {
+                JsonArray others = snippet.putArray("others");
+                for (Finding.RenderedFile file : finding.snippet().get().others()) {
+                    JsonObject other = others.addObject();
+                    other.put("path", file.path());
+                    other.put("content", file.content());
+                }
+            }
         } else {
             json.putNull("snippet");
         }

@@ -400,6 +400,13 @@ public final class RealNode {
         await("on the bus", "timeout 3 timedatectl show-timesync");
     }
 
+    /** Installs Debian's fail2ban, and Python with it, and leaves it stopped and disabled. */
+    public void installFail2ban() {
+        sh("export DEBIAN_FRONTEND=noninteractive; { apt-get -qq update"
+                + " && apt-get -y -qq --no-install-recommends install fail2ban python3-systemd; } 2>&1");
+        sh("systemctl disable -q --now fail2ban; systemctl reset-failed fail2ban; rm -f /var/lib/fail2ban/*");
+    }
+
     /** The address of the practice network's time source. */
     public String timeSource() {
         return readFile("/etc/holdfast-lab/timesource").strip();

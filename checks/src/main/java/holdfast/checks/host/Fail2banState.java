@@ -1,0 +1,141 @@
+package holdfast.checks.host;
+
+import holdfast.change.ServiceUnit;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import holdfast.text.Cidr;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * An installed fail2ban, as fail2ban-client and systemd report it.
+ *
+ * @param started when the running server started
+ * @param managed whether holdfast's jail file exists
+ * @param outdated the jail files of earlier versions that exist
+ * @param outdatedExempt the exemptions in those files
+ * @param hasDefaultIgnoreip whether jail.conf itself defines {@code ignoreip}
+ * @param configured the enabled jails, without their ports; empty if fail2ban rejects its configuration
+ * @param running the jails of the running server; read only if {@code managed}
+ * @param client the address that this run connects from
+ * @param clusterNetworks the migration and replication networks; empty if datacenter.cfg could not be read
+ */
+record Fail2banState(
+        ServiceUnit unit,
+        Optional<Instant> started,
+        boolean managed,
+        List<String> outdated,
+        List<Cidr> outdatedExempt,
+        boolean hasDefaultIgnoreip,
+        Optional<List<JailState>> configured,
+        List<JailState> running,
+        Optional<Cidr> client,
+        List<Integer> sshPorts,
+        Optional<List<Cidr>> clusterNetworks) {
+
+    /** @param ports the ports and port ranges that a ban blocks */
+    record JailState(String name, List<Cidr> exempt, List<String> ports) {
+
+        private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:[:-](\\d{1,5}))?");
+
+        boolean exempts(Cidr network) {
+            return exempt.stream().anyMatch(entry -> entry.covers(network));
+        }
+
+        boolean blocks(int port) {
+            return ports.stream()
+                    .map(RANGE::matcher)
+                    .filter(Matcher::matches)
+                    .anyMatch(range -> Integer.parseInt(range.group(1)) <= port
+                            && port <= Integer.parseInt(range.group(range.group(2) == null ? 1 : 2)));
+        }
+    }
+
+    private static final List<String> OUTDATED = List.of(Fail2ban.OUTDATED_JAIL, Fail2ban.UNDO_EXEMPTIONS);
+
+    /** Empty where fail2ban is not installed. */
+    static final Probe<Optional<Fail2banState>> PROBE = Probe.command(
+            "host.fail2ban",
+            Perl.command(
+                    ScriptFile.beside(Fail2banState.class, "fail2ban.pl"),
+                    Stream.concat(Stream.of(Fail2ban.JAIL), OUTDATED.stream()).toArray(String[]::new)),
+            Duration.ofSeconds(40),
+            output -> parse(Sections.parse(output.stdout()).finished()));
+
+    static Optional<Fail2banState> parse(Sections sections) {
+        if (section(sections, "unit").exit() == Sections.ABSENT) {
+            return Optional.empty();
+        }
+        String unit = text(sections, "unit");
+        return Optional.of(new Fail2banState(
+                new ServiceUnit(
+                        "fail2ban.service",
+                        property(unit, "LoadState"),
+                        property(unit, "ActiveState"),
+                        property(unit, "UnitFileState"),
+                        unit.contains("Linked=yes")),
+                words(text(sections, "started"))
+                        .findFirst()
+                        .map(seconds -> Instant.ofEpochSecond(Long.parseLong(seconds))),
+                text(sections, "managed").equals("yes"),
+                OUTDATED.stream().filter(text(sections, "outdated")::contains).toList(),
+                networks(text(sections, "outdated-exempt")),
+                text(sections, "default-ignoreip").equals("yes"),
+                Optional.of(section(sections, "configured"))
+                        .filter(Sections.Section::ok)
+                        .map(Fail2banState::jails),
+                jails(section(sections, "running")),
+                Cidr.parse(text(sections, "client")),
+                words(text(sections, "ssh-ports"))
+                        .map(Integer::valueOf)
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                Optional.of(section(sections, "networks"))
+                        .filter(Sections.Section::ok)
+                        .map(section -> networks(section.text()))));
+    }
+
+    private static List<JailState> jails(Sections.Section section) {
+        return section.text()
+                .lines()
+                .filter(line -> !line.isBlank())
+                .map(line -> (line + "\t\t").split("\t", -1))
+                .map(row ->
+                        new JailState(row[0], networks(row[1]), words(row[2]).toList()))
+                .toList();
+    }
+
+    /** Host names are left out. */
+    private static List<Cidr> networks(String text) {
+        return words(text).flatMap(word -> Cidr.enclosing(word).stream()).toList();
+    }
+
+    private static Stream<String> words(String text) {
+        return Stream.of(text.split("[\\s,]+")).filter(word -> !word.isEmpty());
+    }
+
+    private static String property(String unit, String name) {
+        Matcher value = Pattern.compile("(?m)^" + name + "=([a-z-]*)$").matcher(unit);
+        if (!value.find()) {
+            throw new IllegalArgumentException("systemd did not report the %s of fail2ban.service".formatted(name));
+        }
+        return value.group(1);
+    }
+
+    private static String text(Sections sections, String name) {
+        return section(sections, name).text().strip();
+    }
+
+    private static Sections.Section section(Sections sections, String name) {
+        return sections.section(name)
+                .orElseThrow(() -> new IllegalArgumentException("the fail2ban output lacks the section " + name));
+    }
+}
