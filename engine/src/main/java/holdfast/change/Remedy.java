@@ -116,7 +116,7 @@ public sealed interface Remedy {
                     .filter(command -> !command.isEmpty());
         }
 
-        /** Short ones on one line. What is more than one command by itself keeps its own order. */
+        /** On one line, so that it can be pasted. What is more than one command by itself keeps its own order. */
         private static String chain(List<String> commands) {
             if (commands.size() == 1) {
                 return commands.get(0);
@@ -126,8 +126,12 @@ public sealed interface Remedy {
                             ? "{ %s; }".formatted(command)
                             : command)
                     .toList();
-            String line = String.join(" && ", links);
-            return line.length() <= 80 ? line : String.join(" &&\n", links);
+            return String.join(" && ", links);
+        }
+
+        /** Only these of its changes, with what they need. */
+        public Steps part(List<Change> some, Set<Need> needed) {
+            return new Steps(some, risk, needed, judgedBeforeReload, settle, notes, byHand, member);
         }
 
         /** It can cut off access. */

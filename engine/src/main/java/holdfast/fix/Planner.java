@@ -70,8 +70,16 @@ public final class Planner {
         this.forks = forks;
     }
 
-    /** One failed check with its steps, on one node. */
-    private record Proposal(Scan.Seen seen, Finding finding, Remedy.Steps steps) {
+    /**
+     * One failed check with its steps, on one node.
+     *
+     * @param partial whether the check passes only after the cluster's change, which comes later and verifies both
+     */
+    private record Proposal(Scan.Seen seen, Finding finding, Remedy.Steps steps, boolean partial) {
+        Proposal(Scan.Seen seen, Finding finding, Remedy.Steps steps) {
+            this(seen, finding, steps, false);
+        }
+
         String node() {
             return seen.assignment().target().name();
         }
@@ -114,9 +122,10 @@ public final class Planner {
             List<Finding> findings = new ArrayList<>(node.findings());
             findings.addAll(extended.getOrDefault(node.name(), List.of()));
             for (Finding finding : findings) {
-                propose(node.name(), finding, refusals)
-                        .map(steps -> new Proposal(seen, finding, steps))
-                        .ifPresent(proposal -> {
+                propose(node.name(), finding, refusals).stream()
+                        .flatMap(steps ->
+                                split(new Proposal(seen, finding, steps), clusterOf.containsKey(node.name())).stream())
+                        .forEach(proposal -> {
                             ClusterResult cluster = clusterOf.get(node.name());
                             if (cluster != null && isForCluster(proposal.steps())) {
                                 ofClusters
@@ -160,6 +169,36 @@ public final class Planner {
                 .forEach((node, own) ->
                         drafts.add(draft(called(cluster, scanned) + " on " + node, cluster, own, seenOf))));
         return drafts;
+    }
+
+    /** Where a fix only edits files, shared files are edited once for the cluster and local files on each node. */
+    private static List<Proposal> split(Proposal proposal, boolean clustered) {
+        Remedy.Steps steps = proposal.steps();
+        List<Change> local = steps.changes().stream()
+                .filter(change ->
+                        change instanceof Change.EditFile edit && !edit.path().startsWith("/etc/pve/"))
+                .toList();
+        if (!clustered
+                || local.isEmpty()
+                || !isForCluster(steps)
+                || !steps.changes().stream().allMatch(Change.EditFile.class::isInstance)) {
+            return List.of(proposal);
+        }
+        List<Change> shared = steps.changes().stream()
+                .filter(change -> !local.contains(change))
+                .toList();
+        Set<Remedy.Need> localNeeds = new HashSet<>(steps.needs());
+        localNeeds.remove(Remedy.Need.EVERY_MEMBER);
+        return List.of(
+                new Proposal(
+                        proposal.seen(),
+                        proposal.finding(),
+                        steps.part(local, localNeeds)
+                                .noting(
+                                        "%s is verified later, together with the change of the cluster's shared files",
+                                        proposal.finding().check()),
+                        true),
+                new Proposal(proposal.seen(), proposal.finding(), steps.part(shared, steps.needs())));
     }
 
     private static Draft draft(
@@ -521,7 +560,10 @@ public final class Planner {
                         ? Peers.of(membership)
                         : Peers.NONE,
                 proposals.stream().anyMatch(proposal -> proposal.steps().risk() == FixRisk.GUARDED),
-                proposals.stream().map(this::planned).toList(),
+                proposals.stream()
+                        .filter(proposal -> !proposal.partial())
+                        .map(this::planned)
+                        .toList(),
                 files,
                 List.copyOf(commands),
                 List.copyOf(validations),

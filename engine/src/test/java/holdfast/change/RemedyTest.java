@@ -52,9 +52,9 @@ final class RemedyTest {
     }
 
     @Test
-    void longCommandsHaveALineEach() {
+    void longCommandsStayOnOneLine() {
         String word = "x".repeat(50);
-        assertThat(Remedy.steps(run(word), run(word)).advice()).containsExactly(word + " &&\n" + word);
+        assertThat(Remedy.steps(run(word), run(word)).advice()).containsExactly(word + " && " + word);
     }
 
     @Test

@@ -65,8 +65,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                             "the timer belongs to the package pve-manager, which is damaged",
                             "apt install --reinstall pve-manager"));
         }
-        boolean enabled = timer.unitFile().startsWith("enabled");
-        if (!timer.isActive() || !enabled) {
+        if (!runs(timer)) {
             return fail(
                             "pve-daily-update.timer is %s and %s: nothing renews the certificate%s",
                             timer.active(),
@@ -103,6 +102,18 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                         "pve-daily-update.timer looks every day whether the certificate has to be renewed; %s days left",
                         days(certificate, facts));
         };
+    }
+
+    /** The fix only starts the timer. It orders no certificate, so a missing one must not roll it back. */
+    @Override
+    public Verdict judgeFixed(Facts facts, Policy policy) {
+        return facts.orders().filter(orders -> runs(orders.timer())).isPresent()
+                ? pass("pve-daily-update.timer is active and enabled")
+                : judge(facts, policy);
+    }
+
+    private static boolean runs(ServiceUnit timer) {
+        return timer.isActive() && timer.unitFile().startsWith("enabled");
     }
 
     private static Verdict failed(Facts facts, Certificate certificate, AcmeOrders orders, AcmeOrders.Order order) {

@@ -74,6 +74,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
 
     private static final int SHOWN = 8;
 
+    private static final String REMOVED_MEMBER = "is that of a node which is no member any more";
+
     private static String words(LoginKey key) {
         return key.fingerprint() + (key.comment().isEmpty() ? "" : " (" + Clean.line(key.comment(), 60) + ")");
     }
@@ -130,7 +132,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                     .expected("members' keys, and strong ones that sshd.authorized_keys lists")
                     .actual(all.size() == 1 ? "another key" : "%d other keys".formatted(all.size()))
                     .evidence(all.stream().map(Stranger::words).toList())
-                    .remedy(remedy(facts.sshd(), all, listed));
+                    .remedy(remedy(facts.sshd(), membership, all, listed));
         }
         facts.accounts().all().stream()
                 .filter(account -> account.sudo() == Sudo.UNKNOWN)
@@ -193,7 +195,12 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 continue;
             }
             boolean maySpeak = !isListed && !isMine;
-            if (claimed > 1 && maySpeak && !member.equals(Optional.of(membership.nodeName()))) {
+            // Its folder is left of a node that was a member; a name alone may be anybody's.
+            if (maySpeak
+                    && key.marks().contains("member")
+                    && member.filter(host -> !members.contains(host)).isPresent()) {
+                strangers.add(new Stranger(user, file, key, REMOVED_MEMBER, Severity.HIGH, !listed.isEmpty()));
+            } else if (claimed > 1 && maySpeak && !member.equals(Optional.of(membership.nodeName()))) {
                 strangers.add(new Stranger(
                         user,
                         file,
@@ -210,19 +217,14 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         key.bits() >= 2048 ? Severity.MEDIUM : Severity.HIGH,
                         maySpeak && !listed.isEmpty()));
             } else if (maySpeak) {
-                // Its folder is left of a node that was a member; a name alone may be anybody's.
-                boolean isGone = key.marks().contains("member")
-                        && member.filter(host -> !members.contains(host)).isPresent();
                 strangers.add(new Stranger(
                         user,
                         file,
                         key,
-                        isGone
-                                ? "is that of a node which is no member any more"
-                                : listed.isEmpty()
-                                        ? "is not listed: sshd.authorized_keys of the policy is empty"
-                                        : "is not in sshd.authorized_keys",
-                        isGone || !listed.isEmpty() ? Severity.HIGH : Severity.LOW,
+                        listed.isEmpty()
+                                ? "is not listed: sshd.authorized_keys of the policy is empty"
+                                : "is not in sshd.authorized_keys",
+                        listed.isEmpty() ? Severity.LOW : Severity.HIGH,
                         !listed.isEmpty()));
             }
         }
@@ -236,7 +238,38 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
 
     // ------------------------------------------------------------------ the fix
 
-    private static Remedy remedy(Sshd sshd, List<Stranger> strangers, List<String> listed) {
+    /** The key of a removed member is never offered for approval. */
+    private static Remedy remedy(Sshd sshd, Membership membership, List<Stranger> strangers, List<String> listed) {
+        Map<Boolean, List<Stranger>> removed = strangers.stream()
+                .collect(Collectors.partitioningBy(
+                        stranger -> stranger.why().equals(REMOVED_MEMBER) && !stranger.isSuperfluous()));
+        List<String> steps = removed.getOrDefault(true, List.of()).stream()
+                .map(stranger -> "delete the removed member's key %s from %s"
+                        .formatted(words(stranger.key()), stranger.file().path()))
+                .toList();
+        List<Stranger> others = removed.getOrDefault(false, List.of());
+        if (steps.isEmpty()) {
+            return removal(sshd, membership, others, listed);
+        }
+        return Remedy.refused("the fix removes no key while sshd.authorized_keys is empty")
+                .advising(Stream.concat(
+                                steps.stream(),
+                                others.isEmpty()
+                                        ? Stream.empty()
+                                        : removal(sshd, membership, others, listed).advice().stream())
+                        .toList());
+    }
+
+    /** A comment such as {@code root@vm} alone does not make a key a node's. */
+    private static boolean isOfNode(LoginKey key, Membership membership) {
+        return member(key)
+                .filter(name -> key.marks().contains("member")
+                        || name.equals(membership.nodeName())
+                        || membership.memberNames().contains(name))
+                .isPresent();
+    }
+
+    private static Remedy removal(Sshd sshd, Membership membership, List<Stranger> strangers, List<String> listed) {
         List<String> kept = strangers.stream()
                 .filter(stranger -> !stranger.isSuperfluous())
                 .map(stranger -> stranger.key().fingerprint())
@@ -285,7 +318,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                     .flatMap(other -> other.keys().stream())
                     .noneMatch(key -> key.opensForPeople()
                             && !out.contains(key.fingerprint())
-                            && !(file.isShared() && member(key).isPresent()))) {
+                            && !(file.isShared() && isOfNode(key, membership)))) {
                 return refused(
                         "no key of a person would be left for %s".formatted(user),
                         "add one that you trust first: ssh-copy-id %s@NODE".formatted(user));

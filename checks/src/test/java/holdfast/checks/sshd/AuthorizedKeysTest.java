@@ -86,10 +86,27 @@ final class AuthorizedKeysTest {
         on(with(key("RSA", 4096, "SHA256:pve9", "member", "root@pve9")))
                 .failsAs(
                         Severity.HIGH,
-                        "SHA256:pve9 (root@pve9), for root, is that of a node which is no member any more")
-                .refusesToMend("nobody but you can tell");
+                        "SHA256:pve9 (root@pve9), for root, is that of a node which is no member any more");
         // Whoever is root on his own machine has such a name, too.
         on(with(key("ED25519", 256, "SHA256:desk", "", "root@desk"))).failsAs(Severity.LOW, "is not listed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2048", "4096"})
+    void removedMembersKeyIsNeverOfferedForApproval(int bits) {
+        on(with(key("RSA", bits, "SHA256:pve9", "member", "root@pve9"), ANNA))
+                .advising("delete the removed member's key SHA256:pve9 (root@pve9) from " + SHARED)
+                .advising("authorized_keys: ['%s']".formatted(ANNAS))
+                .notAdvising("'SHA256:pve9'")
+                .under(LIST.formatted(ANNAS))
+                .mendedBy(steps -> assertThat(steps.advice()).anyMatch(step -> step.contains("SHA256:pve9")));
+    }
+
+    @Test
+    void personsKeyMayHaveARootComment() {
+        on(new SshdNode().keys("root", SHARED, "read\t-", PVE1, PVE2, key("ED25519", 256, MINE, "", "root@vm"), ANNA))
+                .under(LIST.formatted(MINE))
+                .mendedBy(steps -> assertThat(steps.changes()).hasSize(1));
     }
 
     @Test

@@ -420,6 +420,19 @@ public final class PracticeNode implements AutoCloseable {
         }
     }
 
+    /** Makes root's authorized_keys a link to the cluster's shared file, as on a genuine member. */
+    public PracticeNode linkRootKeys() {
+        without("/root/.ssh/authorized_keys");
+        try {
+            Files.createSymbolicLink(
+                    tree.root().resolve("root/.ssh/authorized_keys"),
+                    tree.root().resolve("etc/pve/priv/authorized_keys"));
+            return this;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Takes a file away. */
     public PracticeNode without(String path) {
         try {
