@@ -89,11 +89,11 @@ final class Placement {
             changes.add(new Change.EditFile(MAIN, new IncludeFirst(), false));
         }
         changes.add(new Change.Validate("sshd -t", "sshd -t accepts all files together"));
-        // A socket-activated sshd reads its files at each connection; there is nothing to reload.
+        // Decided on the node, since an undo repeats this command later.
         changes.add(new Change.Reload(
-                        "systemctl is-active --quiet ssh.socket || systemctl reload ssh.service",
+                        "if systemctl is-active --quiet ssh.socket; then systemctl try-restart ssh.service; else systemctl reload ssh.service; fi",
                         "sshd reads its files; sessions that are open stay open")
-                .byHand("systemctl reload ssh"));
+                .byHand(facts.reloadCommand()));
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))
                 .guarded()
                 .needing(Remedy.Need.BREAK_GLASS)

@@ -13,6 +13,7 @@ import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.text.Cidr;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -40,7 +41,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
      * The values of the template.
      *
      * @param rootLogin what root may do from anywhere
-     * @param peers the members' addresses and the networks that they migrate over; empty on a standalone node
+     * @param peers the members' addresses, including this node's, and the networks that they migrate over; empty on a standalone node
      * @param rootLoginFromPeers what root may do from those
      * @param overrulesLaterBlocks whether a Match block of a later file is to lose its effect on root's login
      */
@@ -52,6 +53,11 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         public DropIn {
             peers = List.copyOf(peers);
         }
+    }
+
+    /** Whether a text of {@link #DROP_IN} disables root's login from outside the cluster. */
+    public static boolean disablesRoot(String text) {
+        return text.lines().anyMatch("PermitRootLogin no"::equals);
     }
 
     @Override
@@ -78,16 +84,20 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         if (!tooOpen.isEmpty()) {
             return tooOpen(facts, policy, tooOpen);
         }
-        Optional<Sshd.Caller> cutOff = root.stream()
-                .filter(caller -> caller.kind() == Sshd.Kind.PEER)
+        Optional<Sshd.Caller> cutOff = members(root).stream()
+                .sorted(Comparator.comparing(Sshd.Caller::kind))
                 .filter(caller -> caller.rootLogin().compareTo(policy.sshd().rootLoginFromPeers()) < 0
                         || (caller.setting("permitrootlogin").equals("forced-commands-only")
                                 && policy.sshd().rootLoginFromPeers() != holdfast.policy.RootLogin.NO))
                 .findFirst();
         if (cutOff.isPresent()) {
             return fail(
-                            "root cannot log in from the cluster member %s: migration, replication and shells between nodes break; %s",
-                            cutOff.get().address(), keptOut(facts, cutOff.get()))
+                            "root cannot log in from %s; %s",
+                            (cutOff.get().kind() == Sshd.Kind.SELF
+                                            ? "the node's own address %s: 'pvecm qdevice setup' and 'remove' fail halfway"
+                                            : "the cluster member %s: migration, replication and shells between nodes break")
+                                    .formatted(cutOff.get().address()),
+                            keptOut(facts, cutOff.get()))
                     .expected("root login from peers: "
                             + policy.sshd().rootLoginFromPeers().label())
                     .actual("PermitRootLogin " + cutOff.get().setting("permitrootlogin"))
@@ -199,6 +209,15 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                             facts,
                             new Change.WriteFile(DROP_IN, "sshd/root-login.conf", dropIn(facts, policy, overrule)),
                             List.of("permitrootlogin"));
+                    if (policy.sshd().rootLogin() == holdfast.policy.RootLogin.NO) {
+                        steps = steps.noting(
+                                        "a node that joins the cluster later cannot log in here as root, which breaks migration, replication and shells: run this fix on all members after every join")
+                                .noting(
+                                        "an inventory that logs in as root stops working: set 'ansible_user: %s' and 'ansible_become: true' in it",
+                                        facts.login().user().equals("root")
+                                                ? "USER"
+                                                : facts.login().user());
+                    }
                     return overrule
                             ? steps.noting(
                                     "the block 'Match %s' in %s loses its effect on root's login",
@@ -266,9 +285,17 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         return new DropIn(policy.sshd().rootLogin(), all, policy.sshd().rootLoginFromPeers(), overrule);
     }
 
+    /** All members, since pvecm also logs in to the node that it runs on; none where there is no other member. */
+    private static List<Sshd.Caller> members(List<Sshd.Caller> callers) {
+        return callers.stream().noneMatch(caller -> caller.kind() == Sshd.Kind.PEER)
+                ? List.of()
+                : callers.stream()
+                        .filter(caller -> caller.kind() == Sshd.Kind.PEER || caller.kind() == Sshd.Kind.SELF)
+                        .toList();
+    }
+
     private static List<Cidr> peers(List<Sshd.Caller> callers) {
-        return callers.stream()
-                .filter(caller -> caller.kind() == Sshd.Kind.PEER)
+        return members(callers).stream()
                 .map(Sshd.Caller::address)
                 .flatMap(address -> Cidr.parse(address).stream())
                 .distinct()

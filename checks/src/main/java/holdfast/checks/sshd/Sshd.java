@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  * @param keys the keys of root, of those who must always get in, and of everybody with a shell
  * @param otherServer another SSH server, which obeys other files and was not asked, as a sentence
  * @param unread why the daemon may do something else than these answers, which come from its files, as a sentence
+ * @param socketActivated whether ssh.socket is active
  */
 record Sshd(
         List<Caller> callers,
@@ -44,6 +45,7 @@ record Sshd(
         List<Cidr> peerNetworks,
         Optional<String> otherServer,
         Optional<String> unread,
+        boolean socketActivated,
         LoginUsed login,
         LoginKeys keys) {
 
@@ -286,6 +288,9 @@ record Sshd(
                                 .findFirst())
                         .map("another SSH server runs here and was not asked: %s"::formatted),
                 Loaded.trouble(sections),
+                sections.section("socket")
+                        .filter(section -> section.text().strip().equals("yes"))
+                        .isPresent(),
                 new LoginUsed("", false),
                 LoginKeys.parse(sections)));
     }
@@ -300,7 +305,17 @@ record Sshd(
     }
 
     private Sshd enteredBy(LoginUsed used) {
-        return new Sshd(callers, algorithms, written, missingPeers, peerNetworks, otherServer, unread, used, keys);
+        return new Sshd(
+                callers,
+                algorithms,
+                written,
+                missingPeers,
+                peerNetworks,
+                otherServer,
+                unread,
+                socketActivated,
+                used,
+                keys);
     }
 
     /** What a verdict on the files is worth while the daemon has not read them. */
@@ -312,7 +327,12 @@ record Sshd(
                 ? Verdict.unknown(
                         "%s, so what it does now is not known; once it reads them: %s", unread.get(), fail.because())
                 : Verdict.unknown(
-                        "the files are right, but %s: run 'systemctl reload ssh' and scan again", unread.get());
+                        "the files are right, but %s: run '%s' and scan again", unread.get(), reloadCommand());
+    }
+
+    /** A reload terminates a socket-activated sshd, which cannot bind the port that systemd holds. */
+    String reloadCommand() {
+        return socketActivated ? "systemctl try-restart ssh" : "systemctl reload ssh";
     }
 
     /** Where this run comes from, as sshd sees it; empty where it did not come over SSH. */

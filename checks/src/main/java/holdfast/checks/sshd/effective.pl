@@ -8,7 +8,9 @@ my $algorithms = "kexalgorithms|ciphers|macs|hostkeyalgorithms";
 installed("sshd") or give_up("sshd is not installed", 127);
 
 # The options that the running daemon was started with outrank its files.
-my ($unit, $unanswered) = output("systemctl", "show", "--timestamp=unix", "-p", "MainPID,ActiveState,ExecMainStartTimestampMonotonic,ExecReload", "ssh.service");
+my ($unit, $unanswered) = output("systemctl", "show", "--timestamp=unix", "-p", "MainPID,ActiveState,ExecMainStartTimestampMonotonic,ExecReload", "ssh.service", "ssh.socket");
+my $socket = $unit =~ s/\n\n(.*)/\n/s ? $1 : "";
+section("socket", $socket =~ /^ActiveState=active$/m ? "yes" : "");
 my ($pid) = $unit =~ /^MainPID=([1-9]\d*)$/m;
 # The listener writes its file of this name each time that it has read its configuration, after a reload too.
 my ($listener) = (slurp("/run/sshd.pid") // "") =~ /(\d+)/;

@@ -97,6 +97,33 @@ final class RootLoginTest {
     }
 
     @Test
+    void dropInWithoutTheNodesOwnAddressIsDetectedAndRepaired() {
+        SshdNode node = node().clustered()
+                .self()
+                .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
+                .end(MAIN)
+                .says("root", SshdNode.PEER, "permitrootlogin", "without-password");
+        on(node).fails("root cannot log in from the node's own address 10.0.0.11")
+                .offers(RootLogin.DROP_IN, PEERS_ONLY.replace("10.0.0.12", "10.0.0.11,10.0.0.12"));
+        on(node.says("root", SshdNode.SELF, "permitrootlogin", "without-password"))
+                .passes();
+    }
+
+    @Test
+    void planWarnsAboutLaterJoinsAndTheInventory() {
+        bench(new RootLogin(), installed().clustered().source().loginBy("ops", "SHA256:ops"))
+                .mendedBy(steps -> assertThat(steps.notes())
+                        .anyMatch(note -> note.contains("a node that joins the cluster later"))
+                        .anyMatch(note -> note.contains("'ansible_user: ops' and 'ansible_become: true'")));
+    }
+
+    @Test
+    void adviceRestartsASocketActivatedSshd() {
+        on(installed().socketActivated()).advising("sshd -t && systemctl try-restart ssh");
+        on(node().socketActivated().changedSecondsAfterStart(60)).cannotTell("run 'systemctl try-restart ssh'");
+    }
+
+    @Test
     void yesWithoutPasswordsIsOnlyAKey() {
         on(node().says("permitrootlogin", "yes").line(MAIN, 33, "PermitRootLogin yes"))
                 .failsAs(Severity.MEDIUM, "root may log in with a key from anywhere");

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 /** What the probe of sshd prints on a node: hardened and standalone, until a test says otherwise. */
 final class SshdNode {
 
+    static final String SELF = "10.0.0.11";
     static final String PEER = "10.0.0.12";
     static final String CLIENT = "192.0.2.7";
     static final String OUTSIDE = "203.0.113.77";
@@ -45,6 +46,7 @@ final class SshdNode {
             "ciphers aes256-gcm@openssh.com",
             "macs",
             "macs hmac-sha2-256-etm@openssh.com"));
+    private String socket = "";
     private String silent = "";
     private String command = "";
     private boolean match;
@@ -58,6 +60,17 @@ final class SshdNode {
     /** A member of a cluster: one other member is asked about too. */
     SshdNode clustered() {
         addresses.add(0, "PEER/" + PEER);
+        return this;
+    }
+
+    /** The node's own address in its cluster. */
+    SshdNode self() {
+        addresses.add(0, "SELF/" + SELF);
+        return this;
+    }
+
+    SshdNode socketActivated() {
+        socket = "yes";
         return this;
     }
 
@@ -202,6 +215,7 @@ final class SshdNode {
         all.add("OUTSIDE/" + OUTSIDE);
         all.add("OUTSIDE/2001:db8:ffff::77");
         StringBuilder text = new StringBuilder();
+        text.append(section("socket", socket));
         text.append(section("options", "-D"));
         text.append(section("written", String.join("\n", written)));
         text.append(

@@ -182,7 +182,9 @@ public final class FixCommand implements Callable<Integer> {
                             Changes.onNodes(after.nodes(), plan, done.outcomes()),
                             Changes.onClusters(after.clusters(), plan, done.outcomes()))
                     .withWaivers(Waivers.reviewed(loaded, assignments, after));
-            return operation.finish(done, run, threshold, archive, files);
+            int code = operation.finish(done, run, threshold, archive, files);
+            InventoryNotice.after(done.outcomes(), inventory.sources).ifPresent(notices);
+            return code;
         }
     }
 

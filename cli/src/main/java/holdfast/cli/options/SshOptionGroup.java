@@ -316,13 +316,13 @@ public final class SshOptionGroup {
 
     /** Ways to all kinds of nodes. */
     public Connector connector(Terminal terminal, LiveProgress progress, Consumer<String> notices) {
-        return new RoutingConnector(sshConnector(terminal, progress, notices), new LocalConnector());
+        return new RootLoginHint(new RoutingConnector(sshConnector(terminal, progress, notices), new LocalConnector()));
     }
 
     /** The same for an answer that is waited for: a login that hangs is given up sooner. */
     public Connector hastyConnector(Terminal terminal, LiveProgress progress, Consumer<String> notices) {
-        return new RoutingConnector(
-                sshConnector(terminal, progress, notices, timeouts().hasty()), new LocalConnector());
+        return new RootLoginHint(new RoutingConnector(
+                sshConnector(terminal, progress, notices, timeouts().hasty()), new LocalConnector()));
     }
 
     /** Ways over SSH. */

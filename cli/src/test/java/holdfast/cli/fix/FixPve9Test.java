@@ -6,6 +6,7 @@ import holdfast.cli.Invocation;
 import holdfast.fix.Outcome;
 import holdfast.fix.Plan;
 import holdfast.journal.Entry.State;
+import holdfast.journal.JournalException;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
@@ -22,7 +23,7 @@ class FixPve9Test {
     private static final String ALL = SSHD + ",firewall.enabled,time.synchronized";
 
     @Test
-    void fromFailToPassToUnchangedAndWhatFailsIsPutBack(@TempDir Path directory) {
+    void fromFailToPassToUnchangedAndWhatFailsIsPutBack(@TempDir Path directory) throws JournalException {
         try (RealCluster cluster = RealCluster.standalone(1, Release.TRIXIE)) {
             RealNode node = cluster.nodes().get(0);
             RealFix fix = new RealFix(cluster, directory);
@@ -55,10 +56,17 @@ class FixPve9Test {
             assertThat(fix.getsIn(node, "root")).isTrue();
 
             node.stopChrony();
+            // One sshd serves all connections here too, but it does not survive a reload.
+            node.sh("systemctl disable -q --now ssh.service && systemctl enable -q --now ssh.socket");
             Invocation first = fix.fix("ops", "", "--yes", "--checks", ALL);
             assertThat(first.code()).as(first.out() + first.err()).isZero();
             assertThat(fix.getsIn(node, "ops")).isTrue();
             assertThat(fix.getsIn(node, "root")).isFalse();
+            assertThat(first.err()).contains("'ansible_user: ops' and 'ansible_become: true'");
+            assertThat(fix.fix("root", "", "--check", "--checks", ALL).out().replaceAll("\\s+", " "))
+                    .contains("run %s disabled root's SSH login"
+                            .formatted(FixBench.journal(first).id()))
+                    .doesNotContain("authorized_keys");
             assertThat(NodeState.leftovers(node)).isEmpty();
             Invocation second = fix.fix("ops", "", "--yes", "--checks", ALL);
             assertThat(second.out()).contains("nothing to change");

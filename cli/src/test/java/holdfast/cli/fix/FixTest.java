@@ -59,7 +59,7 @@ final class FixTest extends OwnState {
             assertThat(first.code()).isZero();
             RecordedRun recorded = journal(first);
             assertThat(ended(recorded, State.APPLIED)).containsExactly("pve1", "pve2", "pve3");
-            assertThat(cluster.node(1).read(ROOT_LOGIN)).contains("Match Address 192.0.2.12,192.0.2.13");
+            assertThat(cluster.node(1).read(ROOT_LOGIN)).contains("Match Address 192.0.2.11,192.0.2.12,192.0.2.13");
 
             List<String> before = cluster.nodes().stream()
                     .map(node -> configuration(node).toString())
@@ -77,6 +77,66 @@ final class FixTest extends OwnState {
                 assertThat(node.matching("/etc/*/.holdfast-*")).isEmpty();
             });
             assertThat(cluster.node(1).read("/state/syslog")).contains("wrote ", "confirmed");
+        }
+    }
+
+    @Test
+    void fail2banIsSetUpOnAllMembersAndAdviceNamesEveryFile() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+            String jail = "/etc/fail2ban/jail.d/zz-holdfast.local";
+            cluster.node(2).file("/etc/fail2ban/jail.conf", "");
+            cluster.node(1)
+                    .file("/etc/fail2ban/jail.conf", "")
+                    .file("/etc/fail2ban/jail.d/holdfast.conf", "# Written by holdfast\n");
+            assertThat(run(cluster, "scan", "--checks", "host.brute-force").out())
+                    .contains("write /etc/fail2ban/filter.d/holdfast-proxmox.conf", "write " + jail);
+            assertThat(report(dry(cluster, "--checks", "host.brute-force", "--format", "json"))
+                            .findPath("others")
+                            .toString())
+                    .contains(jail);
+
+            Invocation fixed = fix(cluster, "--checks", "host.brute-force");
+
+            assertThat(fixed.out()).contains("changed:     pve1, pve2", "fail2ban is not installed");
+            assertThat(cluster.node(2).read(jail)).contains("192.0.2.11", "192.0.2.13");
+            assertThat(fix(cluster, "--checks", "host.brute-force").out()).contains("nothing to change");
+        }
+    }
+
+    @Test
+    void renewalTimerStaysEnabledWhenNoCertificateWasOrdered() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            cluster.node(1)
+                    .file("/etc/pve/local/config", "acmedomain0: pve1.example.com\n")
+                    .file("/state/pve-daily-update.timer", "inactive")
+                    .file("/state/pve-daily-update.timer.file", "disabled");
+            assertThat(fix(cluster, "--checks", "certificate.renewal").out())
+                    .contains("changed:     pve1", "pvenode acme cert order");
+        }
+    }
+
+    @Test
+    void keyInSharedAndLocalFilesIsRemovedEverywhere() throws IOException {
+        String key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIIkS9m7vS1z6XH2pJr8WQeF2mMpf3QyqTGSeGZ7bkJ0";
+        String kept = key + "1 anna@desk\n";
+        String both = kept + key + "2 otto@gone\n";
+        Path policy = Files.writeString(
+                directory.resolve("keys.yml"),
+                "sshd: { authorized_keys: ['SHA256:oM1KB5nb94mVf8vBGbTqVayqaTP9Jijm/Xxlg+KtZWA'] }\n");
+        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+            cluster.share("/etc/pve/priv/authorized_keys", both);
+            cluster.nodes()
+                    .forEach(node -> node.linkRootKeys()
+                            .file("/home/ops/.ssh/authorized_keys", node.name().equals("pve3") ? kept : both)
+                            .file("/state/sudo", "ops\n"));
+
+            Invocation fixed = fix(cluster, "--checks", "sshd.authorized-keys", "--policy", policy.toString());
+
+            assertThat(fixed.code()).as(fixed.out()).isZero();
+            assertThat(cluster.nodes()).allSatisfy(node -> {
+                assertThat(node.read("/home/ops/.ssh/authorized_keys")).isEqualTo(kept);
+                assertThat(node.read("/etc/pve/priv/authorized_keys")).isEqualTo(kept);
+            });
         }
     }
 

@@ -517,6 +517,13 @@ public final class SshConnector implements Connector, HostKeyScanner {
         if (offered.isEmpty()) {
             advice =
                     context.identities.isEmpty() ? nothingToOffer(host) : "its methods and ours have nothing in common";
+        } else if (host.user().equals("root") && !options.askPassword()) {
+            // The server does not say why. On Proxmox VE, root's keys are stored in /etc/pve.
+            advice =
+                    "if this login worked before, check pve-cluster (root's keys are stored in /etc/pve) and PermitRootLogin, or log in as another user with -e ansible_user=NAME -b; otherwise add the key to root's authorized_keys"
+                            + (accepted.contains("password") || accepted.contains("keyboard-interactive")
+                                    ? ", or use -k for a password"
+                                    : "");
         } else if (accepted.contains("password") || accepted.contains("keyboard-interactive")) {
             advice = options.askPassword()
                     ? "check the password, or add the key with: ssh-copy-id " + host.login()

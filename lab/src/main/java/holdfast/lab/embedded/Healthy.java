@@ -56,7 +56,7 @@ final class Healthy {
                         KbdInteractiveAuthentication no
                         UsePAM yes
                         """)
-                .file("/etc/ssh/sshd_config.d/00-root.conf", rootFromPeers(number, size))
+                .file("/etc/ssh/sshd_config.d/00-root.conf", rootFromPeers(size))
                 .file("/etc/pve/pve-root-ca.pem", authority.pem())
                 .link("/etc/pve/local", "nodes/" + name)
                 .file("/etc/pve/local/pve-ssl.pem", certificate)
@@ -217,11 +217,10 @@ final class Healthy {
         }
     }
 
-    private static String rootFromPeers(int number, int size) {
+    private static String rootFromPeers(int size) {
         String peers = IntStream.rangeClosed(1, size)
-                .filter(i -> i != number)
                 .mapToObj(i -> "192.0.2." + (10 + i))
                 .collect(Collectors.joining(","));
-        return peers.isEmpty() ? "" : "Match Address %s\n    PermitRootLogin prohibit-password\n".formatted(peers);
+        return size < 2 ? "" : "Match Address %s\n    PermitRootLogin prohibit-password\n".formatted(peers);
     }
 }

@@ -1,0 +1,40 @@
+package holdfast.cli.fix;
+
+import holdfast.checks.sshd.RootLogin;
+import holdfast.fix.Outcome;
+import holdfast.journal.Entry.State;
+import holdfast.node.Target;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Names the inventory variables to change after a fix has disabled root's login. */
+final class InventoryNotice {
+
+    private InventoryNotice() {}
+
+    /** @param sources the inventory's files */
+    static Optional<String> after(List<Outcome> outcomes, List<String> sources) {
+        List<Target> closed = outcomes.stream()
+                .filter(outcome -> outcome.state() == State.APPLIED)
+                .map(Outcome::plan)
+                .filter(plan -> plan.files().stream()
+                        .anyMatch(file -> file.named().equals(RootLogin.DROP_IN)
+                                && RootLogin.disablesRoot(file.after().orElse(""))
+                                && !RootLogin.disablesRoot(file.before().orElse(""))))
+                .map(plan -> plan.executor().target())
+                .toList();
+        return closed.stream()
+                .findFirst()
+                .map(first ->
+                        "root's SSH login is now disabled on %s. If %s still logs in as root, set 'ansible_user: %s' and 'ansible_become: true' there"
+                                .formatted(
+                                        closed.size() > 5
+                                                ? closed.size() + " nodes"
+                                                : closed.stream()
+                                                        .map(Target::name)
+                                                        .collect(Collectors.joining(", ")),
+                                        String.join(" or ", sources),
+                                        first.user().orElse("USER")));
+    }
+}

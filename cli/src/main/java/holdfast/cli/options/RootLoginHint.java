@@ -1,0 +1,105 @@
+package holdfast.cli.options;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.checks.sshd.RootLogin;
+import holdfast.cli.console.StateDirectory;
+import holdfast.journal.Entry;
+import holdfast.journal.JournalException;
+import holdfast.journal.RecordedRun;
+import holdfast.journal.Runs;
+import holdfast.node.Connection;
+import holdfast.node.Connector;
+import holdfast.node.NodeException;
+import holdfast.node.Phase;
+import holdfast.node.Target;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Corrects the advice for a refused root login where the journals show that a fix disabled that login. */
+final class RootLoginHint implements Connector {
+
+    private final Connector connector;
+
+    /** The run that disabled root's login, by node; read at the first refusal. */
+    private @Nullable Map<String, String> runs;
+
+    RootLoginHint(Connector connector) {
+        this.connector = connector;
+    }
+
+    @Override
+    public Connection open(Target target, Consumer<Phase> progress) throws NodeException {
+        try {
+            return connector.open(target, progress);
+        } catch (NodeException e) {
+            throw explained(target, e);
+        }
+    }
+
+    @Override
+    public Connection openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
+        return connector.openUrgently(target, progress);
+    }
+
+    @Override
+    public void close() {
+        connector.close();
+    }
+
+    private NodeException explained(Target target, NodeException e) {
+        String why = e.why();
+        int advice = why.indexOf("): ", why.indexOf("server accepts "));
+        if (!why.startsWith("root@") || !why.contains(": permission denied (") || advice < 0) {
+            return e;
+        }
+        String run = runs().get(target.name());
+        return run == null
+                ? e
+                : new NodeException(
+                        e,
+                        e.phase(),
+                        "%s): run %s disabled root's SSH login. In the inventory, set ansible_user to another user and ansible_become to true",
+                        why.substring(0, advice),
+                        run);
+    }
+
+    private synchronized Map<String, String> runs() {
+        if (runs == null) {
+            Map<String, String> found = new HashMap<>();
+            try {
+                Runs journals = StateDirectory.runs();
+                for (RecordedRun.Summary summary : journals.all(unreadable -> {})) {
+                    note(journals.read(summary.id()), found);
+                }
+            } catch (JournalException e) {
+                // An incomplete history could name the wrong run; the general advice still applies.
+                found.clear();
+            }
+            runs = found;
+        }
+        return runs;
+    }
+
+    private static void note(RecordedRun run, Map<String, String> found) {
+        for (Entry.Planned planned : run.planned().values()) {
+            if (run.stateOf(planned.target()).orElse(null) != Entry.State.APPLIED) {
+                continue;
+            }
+            for (Entry.FileChange file : planned.files()) {
+                if (!file.path().equals(RootLogin.DROP_IN)) {
+                    continue;
+                }
+                String text = new String(Base64.getDecoder().decode(file.after().orElse("")), UTF_8);
+                if (RootLogin.disablesRoot(text)) {
+                    found.putIfAbsent(planned.node(), run.id());
+                } else {
+                    found.remove(planned.node());
+                }
+            }
+        }
+    }
+}
