@@ -138,7 +138,7 @@ final class Tree {
      * line begins with. /dev (but for its disks) and /tmp stay what they are, and so do the processes that a scan starts: "own" in its script.
      */
     private static final Pattern ABSOLUTE = Pattern.compile("(?<![A-Za-z0-9_./*}+])/(?!proc/\\$own/)(?:"
-            + "(?<file>(?:etc|proc|sys|var|boot|home|root|opt|srv|mnt|usr/lib|usr/share|usr/local|run/[a-z-]+|dev/disk)(?=[/.\\s'\";)]))"
+            + "(?<file>(?:etc|proc|sys|var|boot|home|root|opt|srv|mnt|usr/lib|usr/share|usr/local|run/[a-z0-9-]+|dev/disk)(?=[/.\\s'\";)]))"
             + "|(?:usr/)?s?bin/(?<command>(?!(?:sh|env|true)\\b)[a-z][a-z0-9.-]*))");
 
     private static final String PATH = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
