@@ -17,7 +17,6 @@ import holdfast.text.Clean;
 import holdfast.text.Shell;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +46,7 @@ final class Applier {
 
     private final Sessions sessions;
     private final Logins logins;
+    private final Health health;
     private final Proof proof;
     private final Clock time;
     private final Order order;
@@ -71,7 +71,8 @@ final class Applier {
     Applier(Sessions sessions, Order order, Recorder journal, Watcher watcher) {
         this.sessions = sessions;
         this.logins = new Logins(sessions);
-        this.proof = new Proof(logins, order.confirm());
+        this.health = new Health(sessions, logins);
+        this.proof = new Proof(logins, health, order.confirm());
         this.time = sessions.time();
         this.order = order;
         this.journal = journal;
@@ -139,11 +140,13 @@ final class Applier {
                 return notTouched(plan);
             }
             gate(attempt, session);
-            Map<String, Map<String, Optional<String>>> peersBefore = peers(attempt, session);
+            List<Health.Baseline> healthy = plan.guarded()
+                    ? health.before(attempt, session, note -> watcher.note(plan.target(), note))
+                    : List.of();
             prepare(attempt, session);
             validate(attempt, session);
             activate(attempt, session);
-            proof.prove(attempt, peersBefore);
+            proof.prove(attempt, healthy);
             return confirm(attempt);
         } catch (Setback e) {
             if (e.refused) {
@@ -210,21 +213,6 @@ final class Applier {
                         + cluster.map(name -> "; to change it all the same: --ignore-quorum "
                                         + Shell.quote(Clean.line(name, 100)))
                                 .orElse(""));
-    }
-
-    /** How members reach each other before: what did not work then is not held against the change. */
-    private Map<String, Map<String, Optional<String>>> peers(Attempt attempt, RootSession session)
-            throws NodeException, Setback {
-        Map<String, Map<String, Optional<String>>> before = new LinkedHashMap<>();
-        if (attempt.plan.guarded() && !attempt.plan.peers().others().isEmpty()) {
-            attempt.step("log in between members");
-            before.put(attempt.target.name(), Logins.betweenMembers(session, attempt.plan.peers()));
-            before.forEach((node, peers) -> peers.forEach((peer, trouble) -> trouble.ifPresent(why -> watcher.note(
-                    attempt.plan.target(),
-                    "root's login between %s and %s does not work already: %s"
-                            .formatted(node, peer, Clean.line(why, 200))))));
-        }
-        return before;
     }
 
     private void prepare(Attempt attempt, RootSession session) throws NodeException, Setback, InterruptedException {

@@ -3,19 +3,15 @@ package holdfast.fix;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.node.Target;
-import holdfast.proxmox.MemberLogins;
 import holdfast.session.RootSession;
 import holdfast.session.Sessions;
-import holdfast.text.Clean;
 import java.net.SocketException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/** New logins, the only proof that a door is open: by this run's user, by break-glass users, between members. */
+/** New logins, the only proof that a door is open: by this run's user and by break-glass users. */
 final class Logins {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -105,54 +101,5 @@ final class Logins {
     /** Whether ssh on a node says that nobody answered, and not that somebody was turned away. */
     static boolean isSilence(String said) {
         return SILENCE.matcher(said).find();
-    }
-
-    /**
-     * Root's logins between members, as migration does them: from this member to each other one and, over it, back.
-     *
-     * @return for each other member nothing, or why it does not work
-     */
-    static Map<String, Optional<String>> betweenMembers(RootSession session, Peers peers) throws NodeException {
-        if (peers.others().isEmpty()) {
-            return Map.of();
-        }
-        StringBuilder script = new StringBuilder(MemberLogins.PEER_SSH);
-        // Names and addresses were validated when they were read: letters, digits, dashes, and IP literals.
-        script.append("d=$(mktemp -d) || exit 1\n");
-        for (Peers.Peer peer : peers.others()) {
-            String back = peers.address()
-                    .map(own ->
-                            "n=%s a=%s; f=/etc/pve/nodes/$n/ssh_known_hosts; if [ -e $f ]; then timeout 12 ssh -e none -o BatchMode=yes -o ConnectTimeout=6 -o ConnectionAttempts=2 -o HostKeyAlias=$n -o UserKnownHostsFile=$f -o GlobalKnownHostsFile=none root@$a -- true; else timeout 12 ssh -e none -o BatchMode=yes -o ConnectTimeout=6 -o ConnectionAttempts=2 -o HostKeyAlias=$n root@$a -- true; fi"
-                                    .formatted(peers.name(), own))
-                    .orElse("true");
-            script.append(
-                    "( if out=$(peer_ssh %1$s %2$s '%3$s' 2>&1); then echo '@peer %1$s ok'; else echo \"@peer %1$s $(printf '%%s' \"$out\" | tail -n 1)\"; fi >\"$d/%1$s\" ) &\n"
-                            .formatted(peer.name(), peer.address(), back));
-        }
-        script.append("wait\ncat \"$d\"/*\nrm -rf \"$d\"\n");
-        RootSession.Answer answer = session.run(script.toString(), Duration.ofSeconds(40), 64 * 1024);
-        if (!answer.ok()) {
-            // A proof that could not be tried excuses nobody.
-            throw new NodeException(
-                    Phase.PROBE,
-                    "the logins between members could not be tried: %s",
-                    Clean.line(answer.output().strip(), 200));
-        }
-        return answers(peers, answer.output());
-    }
-
-    /** For each other member nothing, or why it does not work. */
-    static Map<String, Optional<String>> answers(Peers peers, String output) {
-        Map<String, Optional<String>> results = new LinkedHashMap<>();
-        for (Peers.Peer peer : peers.others()) {
-            results.put(
-                    peer.name(),
-                    NodeScript.value(output, "peer " + peer.name())
-                            // ssh says nothing where its time is over.
-                            .filter(said -> !said.isBlank())
-                            .map(said -> said.equals("ok") ? Optional.<String>empty() : Optional.of(said))
-                            .orElse(Optional.of("no answer")));
-        }
-        return results;
     }
 }

@@ -32,10 +32,12 @@ final class Proof {
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(2);
 
     private final Logins logins;
+    private final Health health;
     private final Duration confirm;
 
     /** @param confirm how long the node waits for the confirmation before it puts everything back */
-    Proof(Logins logins, Duration confirm) {
+    Proof(Logins logins, Health health, Duration confirm) {
+        this.health = health;
         this.logins = logins;
         this.confirm = confirm;
     }
@@ -43,10 +45,9 @@ final class Proof {
     /**
      * Proves a change, or says by a {@link Setback} why it cannot be.
      *
-     * @param peersBefore what did not work between members before, by node
+     * @param healthy what worked before the change
      */
-    void prove(Attempt attempt, Map<String, Map<String, Optional<String>>> peersBefore)
-            throws Setback, InterruptedException, NodeException {
+    void prove(Attempt attempt, List<Health.Baseline> healthy) throws Setback, InterruptedException, NodeException {
         TargetPlan plan = attempt.plan;
         List<PlannedCheck> guarded =
                 plan.checks().stream().filter(PlannedCheck::guarded).toList();
@@ -58,7 +59,8 @@ final class Proof {
             if (guarded.isEmpty()) {
                 takesEffect(attempt);
             }
-            logIn(attempt, peersBefore);
+            logIn(attempt);
+            health.after(attempt, healthy);
             Duration settling = longest(others);
             if (!others.isEmpty() && settling.compareTo(attempt.left()) > 0) {
                 // Access is proved; what is left may take its time.
@@ -89,8 +91,7 @@ final class Proof {
         Thread.sleep(Math.min(most, live ? 13_000 : 1_000));
     }
 
-    private void logIn(Attempt attempt, Map<String, Map<String, Optional<String>>> peersBefore)
-            throws Setback, InterruptedException, NodeException {
+    private void logIn(Attempt attempt) throws Setback, InterruptedException {
         attempt.step("log in anew");
         Map<String, Optional<String>> troubles =
                 onEach(attempt.plan.verifiedOn(), assignment -> keptOut(assignment, attempt.answerBy));
@@ -100,38 +101,6 @@ final class Proof {
             throw new Setback(false, true, trouble.get());
         }
         attempt.hasTime();
-        if (!peersBefore.isEmpty()) {
-            attempt.step("log in between members");
-            Map<String, Optional<String>> before = peersBefore.getOrDefault(attempt.target.name(), Map.of());
-            try (RootSession session = logins.open(attempt.target, attempt.answerBy)) {
-                Optional<Setback> broken = brokenBetweenMembers(attempt, session, before);
-                while (broken.isPresent()
-                        && Logins.isSilence(broken.get().why())
-                        && System.nanoTime() - attempt.answerBy < 0) {
-                    Thread.sleep(LOOK_AGAIN.toMillis());
-                    broken = brokenBetweenMembers(attempt, session, before);
-                }
-                if (broken.isPresent()) {
-                    throw broken.get();
-                }
-            }
-            attempt.hasTime();
-        }
-    }
-
-    /** What worked between members before the change and does not any more. */
-    private static Optional<Setback> brokenBetweenMembers(
-            Attempt attempt, RootSession session, Map<String, Optional<String>> before) throws NodeException {
-        return Logins.betweenMembers(session, attempt.plan.peers()).entrySet().stream()
-                .filter(peer ->
-                        before.getOrDefault(peer.getKey(), Optional.empty()).isEmpty())
-                .flatMap(peer -> peer.getValue().stream()
-                        .map(why -> new Setback(
-                                false,
-                                true,
-                                "root's login between %s and %s does not work any more: %s"
-                                        .formatted(attempt.target.name(), peer.getKey(), Clean.line(why, 300)))))
-                .findFirst();
     }
 
     /** Who cannot get into a node any more: this run's own user, or a break-glass user. */

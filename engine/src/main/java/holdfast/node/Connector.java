@@ -1,5 +1,6 @@
 package holdfast.node;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Opens ways to nodes; shared by a whole run and safe for many threads. */
@@ -19,6 +20,11 @@ public interface Connector extends AutoCloseable {
      */
     default Connection openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
         return open(target, progress);
+    }
+
+    /** Reaches the same nodes without logging in; empty where this connector cannot. */
+    default Optional<HostKeyScanner> scanner() {
+        return this instanceof HostKeyScanner scanner ? Optional.of(scanner) : Optional.empty();
     }
 
     @Override

@@ -54,6 +54,21 @@ public record Target(
                 name, host, port, Optional.of(other), privateKey, true, local, sshArguments, secretArguments, unusable);
     }
 
+    /** The same node on another port. */
+    public Target onPort(int other) {
+        return new Target(
+                name,
+                host,
+                OptionalInt.of(other),
+                user,
+                privateKey,
+                become,
+                local,
+                sshArguments,
+                secretArguments,
+                unusable);
+    }
+
     /** The same node with another key. */
     public Target withPrivateKey(Optional<Path> other) {
         return new Target(name, host, port, user, other, become, local, sshArguments, secretArguments, unusable);

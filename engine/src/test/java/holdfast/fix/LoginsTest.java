@@ -11,7 +11,6 @@ import holdfast.session.Sessions;
 import java.net.ConnectException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeoutException;
@@ -70,17 +69,5 @@ final class LoginsTest {
         Door door = new Door(Phase.AUTHENTICATE, new IllegalStateException(), "permission denied (publickey)");
         assertThat(tried(door, Duration.ofSeconds(30))).isLessThan(Duration.ofSeconds(3));
         assertThat(door.knocks).hasValue(1);
-    }
-
-    @Test
-    void aMemberWhoseSshSaysNothingDidNotAnswer() {
-        Peers peers = new Peers(
-                "pve1",
-                Optional.of("192.0.2.1"),
-                List.of(new Peers.Peer("pve2", "192.0.2.2"), new Peers.Peer("pve3", "192.0.2.3")));
-
-        assertThat(Logins.answers(peers, "@peer pve2 \n@peer pve3 ok\n"))
-                .containsEntry("pve2", Optional.of("no answer"))
-                .containsEntry("pve3", Optional.empty());
     }
 }

@@ -98,7 +98,16 @@ route('GET', '/cluster/resources', undef, sub {
 
 my $NODE = '/nodes/([^/]+)';
 
-route('GET', "$NODE/version", undef, sub { my (undef, $data) = call('GET', '/version', {}, 'root@pam'); return $data });
+# A request for another member needs a connection to its pveproxy.
+route('GET', "$NODE/version", undef, sub {
+    my $member = member_list()->{nodelist}{ $_[3] };
+    if ($member && $_[3] ne node_name() && root() eq '') {
+        require IO::Socket::SSL;
+        IO::Socket::SSL->new(PeerHost => $member->{ip}, PeerPort => 8006, Timeout => 5, SSL_verify_mode => 0) or fail("$!\n", code => 595);
+    }
+    my (undef, $data) = call('GET', '/version', {}, 'root@pam');
+    return $data;
+});
 
 route('GET', "$NODE/status", needs('/nodes/{0}', 'Sys.Audit'), sub {
     my ($up) = split / /, slurp('/proc/uptime');

@@ -176,9 +176,10 @@ final class PlanView {
             if (!glass.isEmpty()) {
                 proofs.add("%s by key to root".formatted(String.join(", ", glass)));
             }
-            if (!target.peers().others().isEmpty()) {
-                proofs.add("root between the members");
-            }
+            proofs.add(
+                    target.peers().others().isEmpty()
+                            ? "health check before and after"
+                            : "cluster health check before and after");
         }
         List<String> checks = target.checks().stream()
                 .map(check -> check.check().id())

@@ -2,9 +2,11 @@ package holdfast.cli.options;
 
 import holdfast.node.Connection;
 import holdfast.node.Connector;
+import holdfast.node.HostKeyScanner;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.node.Target;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Each node by the way that its inventory entry names; none to one that the entry describes in a way nobody can use. */
@@ -25,6 +27,11 @@ public record RoutingConnector(Connector ssh, Connector local) implements Connec
             throw new NodeException(Phase.RESOLVE, "%s", target.unusable().get());
         }
         return target.local() ? local : ssh;
+    }
+
+    @Override
+    public Optional<HostKeyScanner> scanner() {
+        return ssh.scanner();
     }
 
     @Override

@@ -39,11 +39,11 @@ class FixFaultsTest {
 
     private static final String SSHD = "sshd.root-login,sshd.password-authentication";
 
-    /** The steps of a fix of sshd on a cluster's member; the second login between members is the proof. */
+    /** The steps of a fix of sshd on a cluster's member; the second health check is the verification. */
     private static final List<String> STEPS = List.of(
             "log in",
             "ask for quorum",
-            "log in between members",
+            "health check",
             "lock",
             "write",
             "validate",
@@ -52,7 +52,7 @@ class FixFaultsTest {
             "reload",
             "check again",
             "log in anew",
-            "log in between members/2",
+            "health check/2",
             "confirm");
 
     private RealCluster cluster;
@@ -296,14 +296,14 @@ class FixFaultsTest {
                     "permission denied"),
             fault(
                     "members do not get out",
-                    "log in between members/2",
+                    "health check/2",
                     "iptables-legacy -I OUTPUT -p tcp --dport 22 --syn -j REJECT --reject-with tcp-reset",
                     "iptables-legacy -D OUTPUT -p tcp --dport 22 --syn -j REJECT --reject-with tcp-reset",
                     "root's login between",
                     "does not work any more"),
             fault(
                     "members do not get in",
-                    "log in between members/2",
+                    "health check/2",
                     "iptables-legacy -I INPUT -p tcp --dport 22 --syn ! -s @CONTROLLER@ -j REJECT --reject-with tcp-reset",
                     "iptables-legacy -D INPUT -p tcp --dport 22 --syn ! -s @CONTROLLER@ -j REJECT --reject-with tcp-reset",
                     "root's login between",

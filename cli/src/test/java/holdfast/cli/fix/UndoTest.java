@@ -301,7 +301,7 @@ final class UndoTest extends OwnState {
             }
             if (isBetweenMembers) {
                 // It would shut the member out again, and no change may do that.
-                return undone.out().contains("put back as it was: log in between members")
+                return undone.out().contains("put back as it was: health check")
                         ? List.of()
                         : List.of(one + ": " + undone.out());
             }

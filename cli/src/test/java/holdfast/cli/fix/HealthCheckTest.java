@@ -1,0 +1,92 @@
+package holdfast.cli.fix;
+
+import static holdfast.cli.fix.FixBench.ROOT_LOGIN;
+import static holdfast.cli.fix.FixBench.fix;
+import static holdfast.cli.fix.FixBench.journal;
+import static holdfast.cli.fix.FixBench.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.OwnState;
+import holdfast.journal.JournalException;
+import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.PracticeNode;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** The health check before and after a guarded change. */
+final class HealthCheckTest extends OwnState {
+
+    private static final String TIMED_OUT = "ssh: connect to host 192.0.2.12 port 22: Connection timed out\n";
+
+    private static Invocation fixRootLogin(PracticeCluster cluster) {
+        return fix(cluster, "-l", "pve1", "--checks", "sshd.root-login");
+    }
+
+    private static void assertRolledBack(PracticeCluster cluster, String reason) {
+        Invocation failed = fixRootLogin(cluster);
+        assertThat(failed.code()).as(failed.out()).isEqualTo(4);
+        assertThat(failed.out().replaceAll("\\s+", " ")).contains(reason);
+        assertThat(cluster.node(1).has(ROOT_LOGIN)).isFalse();
+    }
+
+    @Test
+    void changeThatBreaksLoginToItselfIsRolledBack() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+            cluster.node(1).file("/state/ssh-192.0.2.11.while", ROOT_LOGIN);
+            assertRolledBack(cluster, "root's login from pve1 to itself does not work any more");
+        }
+    }
+
+    @Test
+    void changeThatBreaksApiProxyingIsRolledBack() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+            cluster.node(1).file("/state/proxy.while", ROOT_LOGIN);
+            assertRolledBack(cluster, "API proxying from pve1 to pve2 does not work any more: HTTP/1.1 595");
+        }
+    }
+
+    @Test
+    void timeoutBeforeTheChangeStopsTheFix() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+            PracticeNode node =
+                    cluster.node(1).file("/state/ssh-192.0.2.12", TIMED_OUT).record();
+
+            Invocation refused = fixRootLogin(cluster);
+
+            assertThat(refused.code()).isNotZero();
+            assertThat(refused.out().replaceAll("\\s+", " "))
+                    .contains("root's login between pve1 and pve2 could not be tested before the change");
+            assertThat(node.has(ROOT_LOGIN)).isFalse();
+            assertThat(node.exchanges())
+                    .filteredOn(exchange -> exchange.printed().contains(" 255 " + TIMED_OUT))
+                    .hasSize(3);
+        }
+    }
+
+    @Test
+    void definiteFailureBeforeTheChangeIsReportedAndDoesNotStopIt() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+            cluster.node(1).file("/state/ssh-192.0.2.12", "root@192.0.2.12: Permission denied (publickey).\n");
+
+            Invocation fixed = fixRootLogin(cluster);
+
+            assertThat(fixed.code()).as(fixed.out()).isZero();
+            assertThat((fixed.out() + fixed.err()).replaceAll("\\s+", " "))
+                    .contains("root's login between pve1 and pve2 fails before the change and is not verified");
+        }
+    }
+
+    @Test
+    void timeoutDoesNotStopAnUndo() throws IOException, JournalException {
+        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+            String fixed = journal(fixRootLogin(cluster)).id();
+            cluster.node(1).file("/state/ssh-192.0.2.12", TIMED_OUT);
+
+            Invocation undone = run(cluster, "undo", fixed, "--yes");
+
+            assertThat(undone.code()).as(undone.out()).isZero();
+            assertThat(cluster.node(1).has(ROOT_LOGIN)).isFalse();
+        }
+    }
+}

@@ -1,0 +1,275 @@
+package holdfast.fix;
+
+import holdfast.node.HostKey;
+import holdfast.node.HostKeyScanner;
+import holdfast.node.NodeException;
+import holdfast.node.Phase;
+import holdfast.node.Target;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import holdfast.proxmox.MemberLogins;
+import holdfast.proxmox.Membership;
+import holdfast.session.RootSession;
+import holdfast.session.Sessions;
+import holdfast.session.SideBySide;
+import holdfast.text.Clean;
+import holdfast.text.Shell;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The health check that all guarded changes share. It runs before and after the change on every node that the change affects:
+ * what worked before must work afterwards, whatever the change was meant to do.
+ */
+final class Health {
+
+    static final String STEP = "health check";
+
+    private static final String FUNCTIONS = "peer_ssh_text=%s\n%s%s"
+            .formatted(
+                    Shell.quote(MemberLogins.PEER_SSH),
+                    MemberLogins.PEER_SSH,
+                    ScriptFile.beside(Health.class, "health.sh"));
+
+    private static final int PARALLEL = 16;
+    private static final int ATTEMPTS_BEFORE = 3;
+    private static final Duration LIMIT = Duration.ofSeconds(50);
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    /** How long a service that was just reloaded may keep failing. */
+    private static final Duration SETTLE = Duration.ofSeconds(10);
+
+    /** The last pattern is an sshd that drops connections because of MaxStartups. */
+    private static final Pattern TIMEOUT =
+            Pattern.compile("(?i)timed out|timeout|kex_exchange_identification|connection (closed|reset) by");
+
+    /** Never retried: sshd and fail2ban count failed logins. */
+    private static final Pattern DENIED = Pattern.compile("(?i)permission denied|host key");
+
+    private final Sessions sessions;
+    private final Logins logins;
+
+    Health(Sessions sessions, Logins logins) {
+        this.sessions = sessions;
+        this.logins = logins;
+    }
+
+    /** What worked on one node before the change. */
+    record Baseline(Target node, List<HealthItem> working) {}
+
+    /** An item that does not work. */
+    record Failure(HealthItem item, boolean timedOut, String why) {}
+
+    /**
+     * Finds out what works now. A timeout says nothing about that, so it is retried and then stops a fix. It does not stop an undo,
+     * which may be what ends the timeouts.
+     *
+     * @param session on the node that makes the change
+     */
+    List<Baseline> before(Attempt attempt, RootSession session, Consumer<String> notes)
+            throws Setback, InterruptedException {
+        attempt.step(STEP);
+        TargetPlan plan = attempt.plan;
+        List<Tested> all = SideBySide.map(PARALLEL, plan.verifiedOn(), member -> {
+            Target node = member.target();
+            try {
+                if (node.name().equals(attempt.target.name())) {
+                    return baseline(node, session, plan.peers(), plan);
+                }
+                try (RootSession own = logins.open(node, System.nanoTime())) {
+                    return baseline(node, own, peers(own), plan);
+                }
+            } catch (NodeException e) {
+                return unreachable(node, e);
+            }
+        });
+        for (Tested tested : all) {
+            for (Failure failure : tested.failures()) {
+                if (failure.timedOut() && !plan.checks().isEmpty()) {
+                    throw new Setback(
+                            true,
+                            "%s could not be tested before the change (%s), so damage to it would go unnoticed; check the load and the network of the nodes, then try again"
+                                    .formatted(failure.item().what(), failure.why()));
+                }
+                notes.accept("%s fails before the change and is not verified: %s"
+                        .formatted(failure.item().what(), failure.why()));
+            }
+        }
+        return all.stream()
+                .map(Tested::baseline)
+                .filter(baseline -> !baseline.working().isEmpty())
+                .toList();
+    }
+
+    private record Tested(Baseline baseline, List<Failure> failures) {}
+
+    private static Tested unreachable(Target node, NodeException problem) {
+        HealthItem all = new HealthItem("the health of " + node.name(), List.of());
+        return new Tested(
+                new Baseline(node, List.of()), List.of(new Failure(all, true, Clean.line(problem.why(), 300))));
+    }
+
+    private static Peers peers(RootSession session) throws NodeException {
+        Reading<Membership> read = Membership.PROBE.read(
+                session.read(Membership.PROBE.commands().distinct().toList()));
+        return switch (read) {
+            case Reading.Known<Membership>(var membership) -> Peers.of(membership);
+            case Reading.Unknown<Membership>(var why) -> throw new NodeException(Phase.PROBE, "%s", why);
+        };
+    }
+
+    private Tested baseline(Target node, RootSession session, Peers peers, TargetPlan plan)
+            throws NodeException, InterruptedException {
+        List<HealthItem> items = new ArrayList<>(HealthItem.all(
+                node.name(), peers, run(session, "discover"), plan.verifiedOn().size() == 1));
+        List<Failure> failures = new ArrayList<>();
+        List<HealthItem> pending = items;
+        for (int attempt = 1; !pending.isEmpty(); attempt++) {
+            List<HealthItem> again = new ArrayList<>();
+            for (Failure failure : test(node, session, pending)) {
+                if (failure.timedOut()
+                        && attempt < ATTEMPTS_BEFORE
+                        && !plan.checks().isEmpty()) {
+                    again.add(failure.item());
+                } else {
+                    failures.add(failure);
+                }
+            }
+            pending = again;
+            if (!pending.isEmpty()) {
+                Thread.sleep(PAUSE.toMillis());
+            }
+        }
+        failures.forEach(failure -> items.remove(failure.item()));
+        return new Tested(new Baseline(node, items), failures);
+    }
+
+    /** Tests again what worked before, through new connections. */
+    void after(Attempt attempt, List<Baseline> baselines) throws Setback, InterruptedException {
+        attempt.step(STEP);
+        for (Optional<String> broken :
+                SideBySide.map(PARALLEL, baselines, before -> broken(before, attempt.answerBy))) {
+            if (broken.isPresent()) {
+                throw new Setback(false, true, broken.get());
+            }
+        }
+        attempt.hasTime();
+    }
+
+    private Optional<String> broken(Baseline before, long deadline) throws InterruptedException {
+        long settled = System.nanoTime() + SETTLE.toNanos();
+        try (RootSession session = logins.open(before.node(), deadline)) {
+            List<Failure> failures = test(before.node(), session, before.working());
+            while (!failures.isEmpty()
+                    && System.nanoTime() - deadline < 0
+                    && failures.stream().allMatch(failure -> mayRecover(failure, settled))) {
+                Thread.sleep(PAUSE.toMillis());
+                failures = test(
+                        before.node(),
+                        session,
+                        failures.stream().map(Failure::item).toList());
+            }
+            return failures.stream()
+                    .findFirst()
+                    .map(failure -> "%s does not work any more: %s"
+                            .formatted(failure.item().what(), failure.why()));
+        } catch (NodeException e) {
+            return Optional.of(
+                    "%s could not be checked: %s".formatted(before.node().name(), Clean.line(e.why(), 300)));
+        }
+    }
+
+    private static boolean mayRecover(Failure failure, long settled) {
+        return failure.timedOut()
+                || Logins.isSilence(failure.why())
+                || (!DENIED.matcher(failure.why()).find() && System.nanoTime() - settled < 0);
+    }
+
+    private List<Failure> test(Target node, RootSession session, List<HealthItem> items) throws NodeException {
+        List<Failure> failures = new ArrayList<>();
+        List<HealthItem> onNode = new ArrayList<>();
+        for (HealthItem item : items) {
+            if (item.call().getFirst().equals(HealthItem.FROM_CONTROLLER)) {
+                fromController(node, item).ifPresent(failures::add);
+            } else {
+                onNode.add(item);
+            }
+        }
+        if (!onNode.isEmpty()) {
+            failures.addAll(failures(onNode, run(session, script(onNode))));
+        }
+        return failures;
+    }
+
+    private static String script(List<HealthItem> items) {
+        StringBuilder script = new StringBuilder("begin\n");
+        if (items.stream().anyMatch(item -> item.call().getFirst().equals("test_proxy"))) {
+            script.append("make_ticket\n");
+        }
+        for (int i = 0; i < items.size(); i++) {
+            script.append(items.get(i).call().stream()
+                    .map(Shell::quote)
+                    .collect(Collectors.joining(" ", "start " + i + " ", "\n")));
+        }
+        return script.append("finish").toString();
+    }
+
+    private static String run(RootSession session, String calls) throws NodeException {
+        RootSession.Answer answer = session.run(FUNCTIONS + calls, LIMIT, Attempt.OUTPUT_LIMIT);
+        if (!answer.ok()) {
+            throw new NodeException(
+                    Phase.PROBE,
+                    "the health check did not run: %s",
+                    Clean.line(answer.output().strip(), 200));
+        }
+        return answer.output();
+    }
+
+    /** The items that did not report success. One without a result counts as timed out. */
+    static List<Failure> failures(List<HealthItem> items, String output) {
+        List<Failure> failures = new ArrayList<>();
+        for (int i = 0; i < items.size(); i++) {
+            String[] result = (NodeScript.value(output, "result " + i).orElse("124") + " ").split(" ", 2);
+            String why = Clean.line(result[1].strip(), 300);
+            if (result[0].matches("124|137")) {
+                failures.add(new Failure(items.get(i), true, "timed out"));
+            } else if (!result[0].equals("0")) {
+                failures.add(new Failure(
+                        items.get(i),
+                        TIMEOUT.matcher(why).find(),
+                        why.isEmpty() ? "exit status " + Clean.line(result[0], 5) : why));
+            }
+        }
+        return failures;
+    }
+
+    /** A key exchange without a login. Where ports are translated on the route to the node, its other ports are not tried. */
+    private Optional<Failure> fromController(Target node, HealthItem item) {
+        Optional<HostKeyScanner> scanner = sessions.connector().scanner();
+        try {
+            if (scanner.isEmpty()
+                    || !item.call()
+                            .get(1)
+                            .equals(Integer.toString(scanner.get()
+                                    .endpoint(node, OptionalInt.empty())
+                                    .port()))) {
+                return Optional.of(new Failure(item, false, "this machine does not reach the node's ports directly"));
+            }
+            scanner.get()
+                    .present(
+                            node.onPort(Integer.parseInt(item.call().get(2))),
+                            OptionalInt.empty(),
+                            List.of(HostKey.TYPES.getFirst()),
+                            phase -> {});
+            return Optional.empty();
+        } catch (NodeException e) {
+            return Optional.of(new Failure(item, false, Clean.line(e.why(), 300)));
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package PVE::AccessControl;
+
+# Stand-in for the function with which root makes an API ticket without a password.
+
+use strict;
+use warnings;
+use HoldfastNodeApi;
+
+sub assemble_ticket { return HoldfastNodeApi::ticket('', $_[0]) }
+
+1;
