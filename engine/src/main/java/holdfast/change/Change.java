@@ -82,6 +82,14 @@ public sealed interface Change {
     }
 
     /**
+     * Something on a node that the other changes alter by themselves. Nothing is run for it; a rollback or undo restores it.
+     *
+     * @param purpose the effect, in the imperative
+     * @param undo POSIX shell text that works on any member of the node's cluster; run after the files are back
+     */
+    record SideEffect(String purpose, String undo) implements Change {}
+
+    /**
      * What opens access again when the files cannot be put back at once, because {@code /etc/pve} takes no writes
      * without quorum. Run on the node, by its timer too.
      *

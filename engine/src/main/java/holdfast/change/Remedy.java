@@ -73,7 +73,8 @@ public sealed interface Remedy {
             List<String> commands = new ArrayList<>();
             typed(Change.Validate.class).forEach(commands::add);
             List<String> live = edits(true).toList();
-            if (!live.isEmpty() && !commands.isEmpty()) {
+            // A validation comes before a live edit only if there is an earlier edit for it to validate.
+            if (!live.isEmpty() && !commands.isEmpty() && edits(false).findAny().isPresent()) {
                 steps.add(chain(commands));
                 commands.clear();
             }
@@ -112,6 +113,7 @@ public sealed interface Remedy {
                         case Change.WriteFile write -> "";
                         case Change.EditFile edit -> "";
                         case Change.Rescue rescue -> "";
+                        case Change.SideEffect effect -> "";
                     })
                     .filter(command -> !command.isEmpty());
         }

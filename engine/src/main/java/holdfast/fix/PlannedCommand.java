@@ -18,4 +18,9 @@ public record PlannedCommand(
     public PlannedCommand {
         touches = List.copyOf(touches);
     }
+
+    /** Whether nothing is run, and there is only something to undo. */
+    public boolean isSideEffect() {
+        return command.isEmpty();
+    }
 }

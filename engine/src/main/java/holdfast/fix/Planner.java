@@ -306,6 +306,7 @@ public final class Planner {
             case Change.Run run -> run.touches().stream().anyMatch(Planner::ofCluster);
             case Change.Reload reload -> false;
             case Change.Rescue rescue -> false;
+            case Change.SideEffect effect -> false;
         });
     }
 
@@ -527,6 +528,9 @@ public final class Planner {
                     }
                     case Change.Reload reload -> reloads.add(reload);
                     case Change.Rescue rescue -> rescues.add(rescue);
+                    case Change.SideEffect effect ->
+                        commands.add(new PlannedCommand(
+                                "", effect.purpose(), effect.undo(), List.of(), Duration.ZERO, guarded));
                 }
             }
         }

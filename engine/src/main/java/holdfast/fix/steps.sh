@@ -384,6 +384,7 @@ perform() {
         tail -c 4000 "$S/commands/$1/output"
         fail command "$3: exit status $status"
     fi
+    grep '^@note ' "$S/commands/$1/output"
     printf '@performed %s\n' "$3"
 }
 

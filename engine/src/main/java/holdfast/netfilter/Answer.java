@@ -59,10 +59,17 @@ public record Answer(AddressSet in, AddressSet doubt, AddressSet led, List<Decis
     /** Who gets through one of them. */
     public Answer or(Answer other) {
         AddressSet sure = in.or(other.in);
-        List<Decision> both = new ArrayList<>(decisions);
-        both.addAll(other.decisions);
+        // An address that gets in by one route is not explained by the rules of another.
+        List<Decision> both = new ArrayList<>(without(other.in.minus(in)));
+        both.addAll(other.without(in));
         return new Answer(
                 sure, doubt.or(other.doubt).minus(sure), led.or(other.led).minus(sure), both);
+    }
+
+    private List<Decision> without(AddressSet callers) {
+        return callers.isEmpty()
+                ? decisions
+                : of(AddressSet.all(callers.isIpv6()).minus(callers)).decisions;
     }
 
     /**
@@ -105,9 +112,8 @@ public record Answer(AddressSet in, AddressSet doubt, AddressSet led, List<Decis
             if (decision.deed() == Deed.KEPT_OUT) {
                 return Optional.of(decision.about(sender));
             }
-            // What a list does at its end tells less than the rule that led there.
-            boolean end = decision.rules().getFirst().text().startsWith(Ruleset.POLICY);
-            if (!end || by.isEmpty()) {
+            // A chain's accepting policy is the absence of a rule.
+            if (!decision.rules().getFirst().text().startsWith(Ruleset.POLICY)) {
                 by = Optional.of(decision.about(sender));
             }
         }

@@ -10,7 +10,8 @@ if ((grep { /^\s*AllowUsers\s.*\@/mi } @sshd) && !grep { /^\s*Match\s.*^\s*Allow
     my ($text, $status) = output("/usr/sbin/sshd", "-T");
     section("logins", join("", $text =~ /^allowusers .*\n/mgi), $status);
 }
-told("sockets", "ss", "-H", "-ltunp");
+my ($sockets, $unlisted) = output("ss", "-H", "-ltunp");
+section("sockets", $sockets, $unlisted);
 told("addresses", "ip", "-o", "addr", "show");
 contents("routes", "/proc/net/route");
 contents("routes6", "/proc/net/ipv6_route");
@@ -64,12 +65,20 @@ my ($links, $status) = links();
 bounded("links", $links, $status);
 bounded("vlans", output("bridge", "-j", "-compressvlans", "vlan", "show")) if $links =~ /^bridge \S+ 1$/m;
 
-my %named;
+my (%named, %found);
+sub notice {
+    my ($rules) = @_;
+    $found{nat} = 1 if $rules =~ /-j (?:MASQUERADE|SNAT)\b|"(?:masquerade|snat)": /;
+    $found{zone} = 1 if $rules =~ /^-A \S+ .*-i fwbr\+ .*-j CT .*--zone|"fwbr\*"(?:(?!"rule").)*"key": "zone"/m;
+}
 sub rules {
     my ($name, $tool) = @_;
     return section($name, "$tool is not installed", 127) unless installed($tool);
     my ($text, $status) = output($tool);
     return section($name, $text, $status) if $status;
+    notice($text);
+    $found{filtering} = 1 if $name eq "iptables" && $text =~ /^-A INPUT -j PVEFW-INPUT$/m && $text =~ /^-A PVEFW-INPUT -j PVEFW-HOST-IN$/m
+        && $text =~ /^-A PVEFW-HOST-IN (?:-j DROP|-g PVEFW-reject)$/m;
     my $reached = reached($text);
     $named{$_} = 1 for $reached =~ /--match-set (\S+)/g;
     bounded($name, $reached);
@@ -103,6 +112,7 @@ for (["ip", "iptables"], ["ip6", "ip6tables"]) {
 }
 if (-d "/sys/module/nf_tables" && installed("nft")) {
     my ($text, $status) = output("nft", "-j", "list", "ruleset");
+    notice($text);
     if (!$status && $text =~ s/^\{"nftables": \[//) {
         # Bridges are for guests. Of a very large set it is not told who is in it.
         $text =~ s/\]\}\s*$//;
@@ -133,5 +143,22 @@ if (%named && installed("ipset")) {
         push @next, map { (split ' ')[2] } @has if $kind{$name} =~ / list:set /;
     }
     section("sets", $said, close($all) ? 0 : 1);
+}
+# What enabling the firewall would affect. Where it filters already, whatever is in use is allowed.
+if (!$found{filtering}) {
+    my %listening = map { ($_ => 0) } $sockets =~ /^tcp\s+\S+\s+\d+\s+\d+\s+\S+:(\d+)\s/mg;
+    my %own = map { ($_ => 1) } own_addresses();
+    my ($text, $status) = output("ss", "-H", "-tn", "state", "established");
+    my %clients;
+    while ($text =~ /^\d+\s+\d+\s+\S+:(\d+)\s+\[?(?:::ffff:)?([0-9a-f.:]+)\]?(?:%\S+)?:\d+\s*$/mg) {
+        $clients{"$1 $2\n"} = 1 if exists $listening{$1} && !$own{$2} && !$clients{"$1 $2\n"} && $listening{$1}++ < 50;
+    }
+    bounded("clients", $status ? $text : join("", sort keys %clients), $status);
+    if (opendir(my $all, "/sys/class/net")) { $found{fwbr} = 1 if grep { /^fwbr/ } readdir $all }
+    section("forwarding", join " ", sort keys %found);
+    # The kernel settings that pve-firewall writes (Firewall.pm: enable_bridge_firewall, update_nf_conntrack_*).
+    section("settings", join "", map { (slurp("/proc/sys/net/$_") // "") =~ /^(\d+)$/ ? "$_ $1\n" : () }
+        qw(bridge/bridge-nf-call-iptables bridge/bridge-nf-call-ip6tables ipv4/tcp_syncookies ipv4/ip_forward nf_conntrack_max
+            netfilter/nf_conntrack_tcp_timeout_established netfilter/nf_conntrack_tcp_timeout_syn_recv));
 }
 section("finished");

@@ -39,10 +39,10 @@ final class RemedyTest {
     }
 
     @Test
-    void whatIsInForceAtOnceComesAfterTheValidation() {
+    void validationFollowsTheEditThatItValidates() {
         assertThat(Remedy.steps(RELOAD, VALID, new Change.EditFile("/etc/live", new Shout(), true))
                         .advice())
-                .containsExactly("x -t", "in /etc/live: write it in capitals", "systemctl reload x");
+                .containsExactly("in /etc/live: write it in capitals", "x -t && systemctl reload x");
     }
 
     @Test

@@ -208,6 +208,7 @@ public final class CheckBench {
                     case Change.Run run -> "/";
                     case Change.Reload reload -> "/";
                     case Change.Rescue rescue -> "/";
+                    case Change.SideEffect effect -> "/";
                 };
                 assertThat(path).startsWith("/").doesNotContain("..").doesNotContain("/etc/pve/local");
             });

@@ -51,7 +51,7 @@ record Callers(
     }
 
     /** The node's address as Proxmox sees it: pmxcfs knows the members', else the name is resolved. */
-    private Optional<Cidr> ownAddress() {
+    Optional<Cidr> ownAddress() {
         return members()
                 .flatMap(members -> Optional.ofNullable(members.nodes().get(membership.nodeName())))
                 .flatMap(Membership.MemberNode::ip)
@@ -91,6 +91,16 @@ record Callers(
                         "where holdfast came from",
                         doors(people, around.clientPort().stream().toList()))));
         return callers;
+    }
+
+    /** The networks that may use sshd on any of its ports, without those that another one covers. */
+    List<Cidr> sshClients() throws Refusal {
+        Set<Cidr> all = new LinkedHashSet<>();
+        callers().forEach(caller -> all.add(caller.network()));
+        localNetwork().ifPresent(all::add);
+        return all.stream()
+                .filter(network -> all.stream().noneMatch(other -> other.covers(network) && !other.equals(network)))
+                .toList();
     }
 
     private static List<Integer> doors(List<Integer> some, List<Integer> more) {
@@ -182,7 +192,7 @@ record Callers(
         return entries;
     }
 
-    private static String rule(Cidr source, int port) {
+    static String rule(Cidr source, int port) {
         return "IN ACCEPT -source %s -p tcp -dport %d".formatted(source.shortest(), port);
     }
 }

@@ -18,10 +18,12 @@ import holdfast.policy.Policy;
 import holdfast.probe.Reading;
 import holdfast.proxmox.Membership;
 import holdfast.text.Cidr;
+import holdfast.text.Clean;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Takes rules out of the way that let strangers in to what the IP set 'management' opens by itself: whoever must have access is
@@ -72,7 +74,7 @@ final class CloseDoors {
                 throw new Refusal(
                         "the IP set 'management' does not open port %d: whom its rule is for only you can tell"
                                 .formatted(port),
-                        "give the rule a -source, or name the port in firewall.public_ports of the policy");
+                        "limit the rule for that port to a -source within firewall.admin_networks, or add the port to firewall.public_ports");
             }
             List<Cidr> strangers = doors.stream()
                     .filter(door -> door.socket().port() == port)
@@ -113,6 +115,20 @@ final class CloseDoors {
                 .settlingWithin(EnableFirewall.SETTLE)
                 .noting(
                         "The ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management' and to the node's own network.");
+        List<String> advice = new ArrayList<>();
+        for (Rule rule :
+                Stream.concat(inHost.stream(), inCluster.stream()).distinct().toList()) {
+            if (rule.parameter("source").isPresent()) {
+                advice.add(
+                        "%s allows it: if that is intended, add the source to firewall.admin_networks instead of the steps below"
+                                .formatted(Clean.line(rule.where())));
+                steps = steps.noting(
+                        "%s is disabled. To keep it, add its source to firewall.admin_networks.",
+                        Clean.line(rule.where()));
+            }
+        }
+        advice.addAll(steps.advice());
+        steps = steps.advising(advice);
         return additions.isEmpty() && inCluster.isEmpty() ? steps : steps.needing(Remedy.Need.EVERY_MEMBER);
     }
 
@@ -126,6 +142,13 @@ final class CloseDoors {
         } catch (EditException e) {
             throw new Refusal(e.why(), "then scan again");
         }
+    }
+
+    private static String choice(Rule rule) {
+        return (rule.parameter("source").isPresent()
+                        ? "add the source of %s to firewall.admin_networks, or remove the rule"
+                        : "add a -source to %s, or remove the rule")
+                .formatted(Clean.line(rule.where()));
     }
 
     /** The rules that let strangers in to a port; refuses where one of them does more than that. */
@@ -144,13 +167,13 @@ final class CloseDoors {
                     throw new Refusal(
                             "%s is for an interface or an address: whom it is for only you can tell"
                                     .formatted(rule.where()),
-                            "give it a -source");
+                            choice(rule));
                 }
                 if (!reach.isAboutManaged(rule)) {
                     throw new Refusal(
                             "%s opens more than the IP set 'management' does: whom it is for only you can tell"
                                     .formatted(rule.where()),
-                            "give it a -source, or a -dport of its own");
+                            choice(rule));
                 }
                 opening.add(rule);
             }

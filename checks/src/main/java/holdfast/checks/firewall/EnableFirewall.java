@@ -6,6 +6,7 @@ import holdfast.change.Change;
 import holdfast.change.EditException;
 import holdfast.change.Remedy;
 import holdfast.checks.firewall.FirewallEdit.AddManagement;
+import holdfast.checks.firewall.FirewallEdit.AddRules;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallEdit.SetOption;
 import holdfast.checks.firewall.FirewallLines.Kind;
@@ -14,6 +15,7 @@ import holdfast.policy.InputPolicy;
 import holdfast.policy.Policy;
 import holdfast.probe.Reading;
 import holdfast.proxmox.Membership;
+import holdfast.text.Cidr;
 import holdfast.text.Clean;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -167,13 +169,26 @@ final class EnableFirewall {
         boolean tooWeak = Enabled.weaker(facts.configured(), wanted);
         InputPolicy then = tooWeak ? wanted : facts.configured();
         refuseBypass();
-        List<Entry> additions = callers.additions(callers.reach(then));
+        if (facts.traffic() instanceof Reading.Unknown<Traffic>(var why)) {
+            throw new Refusal(
+                    "the connections that are in use could not be listed: " + why,
+                    "check that this works on the node: ss -tn state established");
+        }
+        Traffic traffic = value(facts.traffic());
+        List<String> rules = new InUse(callers, callers.reach(then)).missingRules();
+        Callers planned = withRules(rules);
+        InUse inUse = new InUse(planned, planned.reach(then));
+        List<Entry> additions = planned.additions(inUse.reach());
+        inUse.refuseInterruptions(traffic);
 
         List<Change> changes = new ArrayList<>();
         // Where the firewall is on already, what is written to cluster.fw is in force within ten seconds.
         boolean live = facts.clusterLive();
         if (!additions.isEmpty()) {
             changes.add(new Change.EditFile(CLUSTER_FILE, new AddManagement(additions), live));
+        }
+        if (!rules.isEmpty()) {
+            changes.add(new Change.EditFile(CLUSTER_FILE, new AddRules(rules), live));
         }
         boolean ignoredEnable = !on && !live && ignoredOption("enable");
         if (ignoredEnable) {
@@ -214,12 +229,40 @@ final class EnableFirewall {
                     "the files say what the policy wants and the services run, yet the kernel does something else",
                     "journalctl -u pve-firewall -n 50 says what keeps the rules from being loaded");
         }
+        if (!nftables && !loaded() && !traffic.settings().isEmpty()) {
+            // First, so that it is undone last: the daemon has to have stopped by then.
+            changes.addFirst(KernelSettings.restored(
+                    traffic, nodeName(membership), callers.ownAddress().filter(own -> membership.clustered())));
+        }
         Remedy.Steps steps =
                 Remedy.steps(changes.toArray(Change[]::new)).guarded().settlingWithin(SETTLE);
         boolean clusterWide = changes.stream()
                 .anyMatch(change ->
                         change instanceof Change.EditFile edit && edit.path().equals(CLUSTER_FILE));
-        return notes(clusterWide ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps, callers.reach(then), additions);
+        steps = notes(clusterWide ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps, inUse.reach(), additions);
+        if (inUse.endangersNat(traffic)) {
+            steps = steps.noting(
+                    "%s uses NAT. A guest behind it with firewall=1 will need a conntrack zone there: %s",
+                    nodeName(membership), InUse.CONNTRACK_ZONE);
+        }
+        List<Cidr> unapproved = inUse.unapprovedClients(traffic, additions);
+        return unapproved.isEmpty()
+                ? steps
+                : steps.noting(
+                        "These addresses use SSH or the API now and will be blocked, unless you add them to firewall.admin_networks: %s.",
+                        unapproved.stream().limit(12).map(Cidr::shortest).collect(Collectors.joining(", ")));
+    }
+
+    private Callers withRules(List<String> rules) throws Refusal {
+        if (rules.isEmpty()) {
+            return callers;
+        }
+        try {
+            FirewallFile edited = FirewallFile.parse(Kind.CLUSTER, new AddRules(rules).apply(facts.clusterText()));
+            return new Callers(policy, around, membership, edited, host, nftables);
+        } catch (EditException e) {
+            throw new Refusal(e.why(), "then scan again");
+        }
     }
 
     /** Should rules cost the cluster its quorum, its files could not be put back: then the rules have to go. */

@@ -55,6 +55,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
      * @param nftables the table inet proxmox-firewall
      * @param now the node's own time, which its trial is measured by
      * @param around what a fix has to know; a failure is one without it too
+     * @param traffic likewise
      * @param membership likewise
      */
     record Facts(
@@ -68,6 +69,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             Reading<NftTable> nftables,
             Instant now,
             Reading<Surroundings> around,
+            Reading<Traffic> traffic,
             Reading<Membership> membership) {
 
         Optional<FirewallFile> cluster() {
@@ -90,6 +92,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     nftables,
                     now,
                     around,
+                    traffic,
                     read);
         }
 
@@ -182,6 +185,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                         .map(section -> Long.parseLong(section.text().strip()))
                         .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"))),
                 Surroundings.parse(sections, rules, read.services()),
+                Traffic.parse(rules.sections()),
                 Reading.unknown("they were not asked for"));
     }
 

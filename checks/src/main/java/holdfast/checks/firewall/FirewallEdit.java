@@ -255,6 +255,45 @@ sealed interface FirewallEdit extends Edit {
         }
     }
 
+    /** Appends rules to those of cluster.fw. A rule that is there already is not added again. */
+    record AddRules(List<String> rules) implements FirewallEdit {
+
+        public AddRules {
+            rules = List.copyOf(rules);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.CLUSTER;
+        }
+
+        @Override
+        public String purpose() {
+            return "add to [RULES]: "
+                    + rules.stream().map(rule -> rule.replaceFirst(" #.*", "")).collect(Collectors.joining("; "));
+        }
+
+        @Override
+        public String edited(FirewallLines lines) {
+            List<Line> section = lines.all().stream()
+                    .filter(line -> line.section() == Section.RULES)
+                    .toList();
+            List<String> missing = rules.stream()
+                    .filter(rule -> section.stream().map(Line::text).noneMatch(rule::equals))
+                    .toList();
+            if (missing.isEmpty()) {
+                return text(lines.all());
+            }
+            if (!section.isEmpty()) {
+                return insertedAtEnd(
+                        lines, line -> line.ordinal() == section.getLast().ordinal(), missing);
+            }
+            List<String> added = new ArrayList<>(List.of("[RULES]", ""));
+            added.addAll(missing);
+            return inserted(lines, lines.all().size(), added);
+        }
+    }
+
     /** Switches rules off as Proxmox's own page does: a bar stands before them, and everything else stays. */
     record SwitchOff(Kind kind, List<String> rules) implements FirewallEdit {
 

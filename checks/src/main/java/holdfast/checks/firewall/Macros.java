@@ -145,6 +145,6 @@ final class Macros {
 
     /** Whether a macro is known to open UDP ports. */
     static boolean hasUdp(String name) {
-        return UDP.containsKey(name.toLowerCase(Locale.ROOT));
+        return !UDP.getOrDefault(name.toLowerCase(Locale.ROOT), List.of()).isEmpty();
     }
 }

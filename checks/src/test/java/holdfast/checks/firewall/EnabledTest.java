@@ -489,6 +489,7 @@ final class EnabledTest {
                     case Change.WriteFile write -> "write " + write.path();
                     case Change.Reload reload -> "reload " + reload.command();
                     case Change.Rescue rescue -> "rescue " + rescue.command();
+                    case Change.SideEffect effect -> "effect " + effect.purpose();
                 })
                 .toList();
     }
@@ -782,12 +783,12 @@ final class EnabledTest {
                         tcp LISTEN 0 128 [::1]:25 [::]:* users:(("master",pid=1,fd=2))
                         tcp LISTEN 0 64 0.0.0.0:2049 0.0.0.0:*
                         tcp LISTEN 0 64 *:9100 *:* users:(("node_exporter",pid=1,fd=2))
-                        udp UNCONN 0 0 0.0.0.0:4789 0.0.0.0:*
+                        udp UNCONN 0 0 0.0.0.0:161 0.0.0.0:*
                         udp UNCONN 0 0 0.0.0.0:40123 0.0.0.0:* users:(("chronyd",pid=1,fd=2))
                         """);
         node().mendedBy(steps -> assertThat(steps.notes())
                 .anyMatch(note -> note.contains(
-                        "to tcp 3300 (Ceph), tcp 8007 (Proxmox Backup Server), udp 4789 (VXLAN): they will answer")));
+                        "to tcp 3300 (Ceph), tcp 8007 (Proxmox Backup Server), udp 161 (SNMP): they will answer")));
     }
 
     @Test
@@ -833,7 +834,8 @@ final class EnabledTest {
     void anotherPortOfSshIsNotCoveredByTheSet() {
         off();
         around = around("198.51.100.7 50122 10.1.0.11 2222", SSHD.replace(":22 ", ":2222 "));
-        node().refusesToMend("would lose port 2222, which sshd waits on");
+        node().mendedBy(steps -> assertThat(edited(steps, CLUSTER_FILE, ""))
+                .contains("IN ACCEPT -source 198.51.100.7 -p tcp -dport 2222 # holdfast: SSH port\n"));
         cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -p tcp -dport 2222\n");
         node().mendedBy(steps -> assertThat(inWords(steps))
                 .startsWith("cluster.fw: let 198.51.100.7 (where holdfast came from) into the IP set 'management'"));
@@ -843,7 +845,89 @@ final class EnabledTest {
     void thePortThatThisRunCameInByCountsBesideTheOthers() {
         off();
         around = around("198.51.100.7 50122 10.1.0.11 2222", SSHD);
-        node().refusesToMend("would lose port 2222");
+        node().mendedBy(steps ->
+                assertThat(edited(steps, CLUSTER_FILE, "")).contains("-source 198.51.100.7 -p tcp -dport 2222"));
+    }
+
+    private static String traffic(String clients, String forwarding) {
+        return section("clients", clients)
+                + section("forwarding", forwarding)
+                + section("settings", "bridge/bridge-nf-call-iptables 0\nipv4/ip_forward 1");
+    }
+
+    @Test
+    void secondSshPortStaysOpenForAdminNetworks() {
+        off();
+        around = around("198.51.100.7 50122 10.1.0.11 22", SSHD + SSHD.replace(":22 ", ":4185 "));
+        node().under(ADMINS)
+                .mendedBy(steps -> assertThat(edited(steps, CLUSTER_FILE, "")).endsWith("""
+                        [RULES]
+
+                        IN ACCEPT -source 198.51.100.0/24 -p tcp -dport 4185 # holdfast: SSH port
+                        IN ACCEPT -source 10.1.0.0/24 -p tcp -dport 4185 # holdfast: SSH port
+                        """));
+    }
+
+    @Test
+    void cephNetworksGetARuleBeforeTheFirewallIsEnabled() {
+        off();
+        around += section("storage", "10.1.0.11/24\n10.30.0.0/24") + traffic("6800 10.30.0.12", "");
+        String rules = "[RULES]\nIN Ceph(ACCEPT) -source 10.30.0.0/16\n\n[group web]\nIN HTTP(ACCEPT)\n";
+        cluster = section("cluster.fw", rules);
+        node().mendedBy(steps -> {
+            assertThat(inWords(steps))
+                    .containsSubsequence(
+                            "cluster.fw: add to [RULES]: IN Ceph(ACCEPT) -source 10.1.0.0/24",
+                            "live cluster.fw: set enable: 1 in cluster.fw");
+            String once = edited(steps, CLUSTER_FILE, rules);
+            assertThat(once)
+                    .contains(
+                            "10.30.0.0/16\nIN Ceph(ACCEPT) -source 10.1.0.0/24 # holdfast: Ceph network\n\n[group web]");
+            assertThat(edited(steps, CLUSTER_FILE, once)).isEqualTo(once);
+        });
+        cluster = section("cluster.fw", "[RULES]\nIN DROP -p tcp -dport 6000:7000\n");
+        node().refusesToMend("line 2 of cluster.fw (IN DROP -p tcp -dport 6000:7000) blocks 10.1.0.0/24 from Ceph");
+    }
+
+    @Test
+    void serviceWithAClientNeedsARule() {
+        off();
+        around = around("", SSHD + "tcp LISTEN 0 64 *:9100 *:* users:((\"node_exporter\",pid=1,fd=2))\n")
+                + traffic("22 203.0.113.9\n9100 10.9.0.5", "");
+        node().refusesToMend("10.9.0.5 is connected to tcp 9100 (node_exporter)")
+                .advising("IN ACCEPT -source 10.9.0.5 -p tcp -dport 9100");
+        cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -source 10.9.0.0/16 -p tcp -dport 9100\n");
+        node().mendedBy(steps -> assertThat(steps.notes())
+                .anyMatch(note -> note.contains("will be blocked") && note.endsWith(": 203.0.113.9.")));
+    }
+
+    @Test
+    void tunnelWithoutARuleIsRefused() {
+        off();
+        around = around("", SSHD + "udp UNCONN 0 0 0.0.0.0:4789 0.0.0.0:*\n");
+        node().refusesToMend("VXLAN listens on udp 4789");
+    }
+
+    @Test
+    void connectionsThatCannotBeListedAreRefused() {
+        off();
+        around += section("clients", "Cannot open netlink socket", 1);
+        node().refusesToMend("could not be listed");
+    }
+
+    @Test
+    void natGuestsNeedAConntrackZone() {
+        off();
+        String plain = around;
+        around = plain + traffic("", "fwbr nat");
+        node().refusesToMend("guests behind NAT").advising("-i fwbr+ -j CT --zone 1");
+        around = plain + traffic("", "nat");
+        node().mendedBy(steps -> assertThat(steps.notes()).anyMatch(note -> note.contains("-j CT --zone 1")));
+        around = plain + traffic("", "fwbr nat zone");
+        node().mendedBy(steps -> assertThat(steps.changes().getFirst())
+                .isInstanceOfSatisfying(
+                        Change.SideEffect.class,
+                        effect -> assertThat(effect.undo()).contains("bridge/bridge-nf-call-iptables=0")));
     }
 
     @Test

@@ -237,7 +237,37 @@ final class ExposureTest {
         links += "3: tailscale0    inet 100.101.1.1/32 scope global tailscale0\n";
         ways += "100.64.0.0/10 dev tailscale0 table 52\n";
         node().passes();
-        node().under("firewall: { admin_networks: [203.0.113.0/24] }").fails("100.64.0.0/10 can reach");
+        node().under("firewall: { admin_networks: [203.0.113.0/24] }")
+                .fails("100.64.0.0/10 can reach")
+                .fails("(by -A INPUT -i tailscale0 -j ACCEPT)");
+    }
+
+    @Test
+    void acceptingPolicyOfAnotherTableIsNotNamedAsTheRule() {
+        rules = "*raw\n:PREROUTING ACCEPT [0:0]\n*filter\n:INPUT ACCEPT [0:0]\n";
+        clusterFw = "";
+        node().fails("(no rule stands in the way)");
+    }
+
+    @Test
+    void sshMacroWithoutASourceIsDisabledAndThenCompiled() {
+        hostRule("-p tcp -m tcp --dport 22 -j RETURN");
+        clusterFw += "IN SSH(ACCEPT)\n";
+        node().under("firewall: { admin_networks: [203.0.113.0/24] }").mendedBy(steps -> {
+            assertThat(String.join("\n", steps.advice()))
+                    .containsSubsequence("switch off in cluster.fw: IN SSH(ACCEPT)", "pve-firewall compile");
+            assertThat(steps.advice().getFirst()).doesNotContain("pve-firewall compile");
+        });
+    }
+
+    @Test
+    void adviceForARuleWithASourceNamesItsLineAndTheChoice() {
+        hostRule("-s 192.0.2.9/32 -p tcp -m tcp --dport 22 -j RETURN");
+        clusterFw += "IN SSH(ACCEPT) -source 192.0.2.9 # the backup server\n";
+        node().under("firewall: { admin_networks: [203.0.113.0/24] }")
+                .advising("line 6 of cluster.fw (IN SSH(ACCEPT) -source 192.0.2.9")
+                .advising("add the source to firewall.admin_networks")
+                .notAdvising("give it a -source");
     }
 
     @Test

@@ -362,6 +362,7 @@ final class FirewallEditTest {
                                     .isPresent());
                 }
             }
+            case FirewallEdit.AddRules added -> throw new IllegalStateException("not generated: it adds rules");
             case FirewallEdit.SwitchOff off -> throw new IllegalStateException("none of them: it takes rules away");
         }
         assertThat(after.aliases()).isEqualTo(before.aliases());

@@ -60,7 +60,8 @@ final class Changes {
                         message));
             }
         }
-        target.commands()
+        target.commands().stream()
+                .filter(command -> !command.isSideEffect())
                 .forEach(command ->
                         changes.add(new AppliedChange(checks, command.command().strip(), "run", "", state, message)));
         target.reloads()

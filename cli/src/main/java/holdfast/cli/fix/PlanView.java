@@ -102,6 +102,10 @@ final class PlanView {
             file(file);
         }
         for (PlannedCommand command : target.commands()) {
+            if (command.isSideEffect()) {
+                line("effect", command.purpose() + "; a rollback or undo restores them");
+                continue;
+            }
             line(
                     "run",
                     "%s   (%s; at most %d s)"

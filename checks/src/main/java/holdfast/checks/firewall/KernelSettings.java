@@ -1,0 +1,52 @@
+package holdfast.checks.firewall;
+
+import holdfast.change.Change;
+import holdfast.proxmox.MemberLogins;
+import holdfast.text.Cidr;
+import holdfast.text.Shell;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** pve-firewall changes kernel settings when it loads its rules, and leaves them when it removes the rules. */
+final class KernelSettings {
+
+    /** The daemon writes the settings again every ten seconds for as long as it has its rules loaded. */
+    private static final String RESTORE = """
+            n=0; while [ $n -lt 30 ] && iptables-legacy-save -t filter | grep -q PVEFW-INPUT; do n=$((n + 1)); sleep 1; done
+            for s in %s; do f=/proc/sys/net/${s%%=*}; [ ! -e "$f" ] || [ "$(cat "$f")" = "${s#*=}" ] || echo "${s#*=}" >"$f" || exit; done""";
+
+    private KernelSettings() {}
+
+    /**
+     * @param node its name in the cluster
+     * @param address where the other members reach it; empty if it is restored only from the node itself
+     */
+    static Change.SideEffect restored(Traffic traffic, String node, Optional<Cidr> address) {
+        SortedMap<String, String> before = new TreeMap<>(traffic.settings());
+        before.remove("ipv4/ip_forward");
+        // Without its module, bridge netfilter is off.
+        List.of("iptables", "ip6tables").forEach(tool -> before.putIfAbsent("bridge/bridge-nf-call-" + tool, "0"));
+        String restore = RESTORE.formatted(before.entrySet().stream()
+                .map(setting -> Shell.quote(setting.getKey() + "=" + setting.getValue()))
+                .collect(Collectors.joining(" ")));
+        // A member that cannot be reached must not keep the firewall of the whole cluster from being undone.
+        String undo = address.map(remote -> """
+                        %srestore=%s
+                        on_node() { if [ "$(readlink /etc/pve/local)" = %s ]; then sh -c "$restore"; else peer_ssh %s %s "$restore"; fi; }
+                        on_node || on_node || on_node || echo %s""".formatted(
+                                MemberLogins.PEER_SSH,
+                                Shell.quote(restore),
+                                Shell.quote("nodes/" + node),
+                                Shell.quote(node),
+                                Shell.quote(remote.shortest()),
+                                Shell.quote(
+                                        "@note the kernel settings of %s could not be restored; run there: sysctl -w net.bridge.bridge-nf-call-iptables=%s"
+                                                .formatted(node, before.get("bridge/bridge-nf-call-iptables")))))
+                .orElse(restore);
+        return new Change.SideEffect(
+                "let the firewall change kernel settings on %s (bridge netfilter, conntrack)".formatted(node), undo);
+    }
+}

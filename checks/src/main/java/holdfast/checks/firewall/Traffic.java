@@ -1,0 +1,77 @@
+package holdfast.checks.firewall;
+
+import holdfast.probe.Reading;
+import holdfast.probe.Sections;
+import holdfast.text.Cidr;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a node whose firewall does not filter yet is doing on the network. Empty where the firewall filters already.
+ *
+ * @param clients the TCP connections from other hosts
+ * @param nat whether a MASQUERADE or SNAT rule is loaded
+ * @param conntrackZone whether the guests' firewall bridges have a conntrack zone of their own
+ * @param firewallBridges whether a running guest is connected through a firewall bridge
+ * @param settings kernel settings by their path below {@code /proc/sys/net}
+ */
+record Traffic(
+        List<Client> clients,
+        boolean nat,
+        boolean conntrackZone,
+        boolean firewallBridges,
+        SortedMap<String, String> settings) {
+
+    /** @param port the node's port that it is connected to */
+    record Client(int port, Cidr address) {}
+
+    Traffic {
+        clients = List.copyOf(clients);
+    }
+
+    static Reading<Traffic> parse(Sections sections) {
+        if (sections.section("clients").isEmpty()) {
+            return Reading.known(new Traffic(List.of(), false, false, false, new TreeMap<>()));
+        }
+        return sections.text("clients")
+                .then(clients -> sections.text("forwarding")
+                        .then(forwarding -> sections.text("settings").then(settings -> {
+                            Set<String> found = Set.copyOf(List.of(forwarding.split("\\s+")));
+                            SortedMap<String, String> values = new TreeMap<>();
+                            pairs(settings, "[a-z0-9_-]+(/[a-z0-9_-]+)? \\d{1,10}")
+                                    .forEach(pair -> values.put(pair.getKey(), pair.getValue()));
+                            return Reading.known(new Traffic(
+                                    clients(clients),
+                                    found.contains("nat"),
+                                    found.contains("zone"),
+                                    found.contains("fwbr"),
+                                    values));
+                        })));
+    }
+
+    private static List<Client> clients(String text) {
+        List<Client> clients = new ArrayList<>();
+        for (Map.Entry<String, String> pair : pairs(text, "\\d{1,5} \\S+")) {
+            Cidr address = Cidr.enclosing(pair.getValue())
+                    .orElseThrow(() -> new IllegalArgumentException("the address of a client is not recognized"));
+            if (!address.isLoopback()) {
+                clients.add(new Client(Integer.parseInt(pair.getKey()), address));
+            }
+        }
+        return clients;
+    }
+
+    private static List<Map.Entry<String, String>> pairs(String text, String pattern) {
+        if (!text.lines().allMatch(line -> line.matches(pattern))) {
+            throw new IllegalArgumentException("the node's connections or kernel settings are not recognized");
+        }
+        return text.lines()
+                .map(line -> line.split(" "))
+                .map(words -> Map.entry(words[0], words[1]))
+                .toList();
+    }
+}
