@@ -13,11 +13,6 @@ import java.util.stream.Collectors;
 /** pve-firewall changes kernel settings when it loads its rules, and leaves them when it removes the rules. */
 final class KernelSettings {
 
-    /** The daemon writes the settings again every ten seconds for as long as it has its rules loaded. */
-    private static final String RESTORE = """
-            n=0; while [ $n -lt 30 ] && iptables-legacy-save -t filter | grep -q PVEFW-INPUT; do n=$((n + 1)); sleep 1; done
-            for s in %s; do f=/proc/sys/net/${s%%=*}; [ ! -e "$f" ] || [ "$(cat "$f")" = "${s#*=}" ] || echo "${s#*=}" >"$f" || exit; done""";
-
     private KernelSettings() {}
 
     /**
@@ -29,7 +24,10 @@ final class KernelSettings {
         before.remove("ipv4/ip_forward");
         // Without its module, bridge netfilter is off.
         List.of("iptables", "ip6tables").forEach(tool -> before.putIfAbsent("bridge/bridge-nf-call-" + tool, "0"));
-        String restore = RESTORE.formatted(before.entrySet().stream()
+        // The daemon writes the settings again every ten seconds for as long as it has its rules loaded.
+        String restore = """
+            n=0; while [ $n -lt 30 ] && iptables-legacy-save -t filter | grep -q PVEFW-INPUT; do n=$((n + 1)); sleep 1; done
+            for s in %s; do f=/proc/sys/net/${s%%=*}; [ ! -e "$f" ] || [ "$(cat "$f")" = "${s#*=}" ] || echo "${s#*=}" >"$f" || exit; done""".formatted(before.entrySet().stream()
                 .map(setting -> Shell.quote(setting.getKey() + "=" + setting.getValue()))
                 .collect(Collectors.joining(" ")));
         // A member that cannot be reached must not keep the firewall of the whole cluster from being undone.
