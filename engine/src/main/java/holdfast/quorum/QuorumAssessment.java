@@ -417,6 +417,12 @@ public final class QuorumAssessment {
                         unknown.add(
                                 "%s does not answer, though corosync counts it in: whether /etc/pve works there is not known"
                                         .formatted(node));
+                        if (view.get().silence() == ClusterState.Silence.CLOSED) {
+                            // pam_nologin, which sshd reports as a refused key.
+                            next.add(
+                                    "if %s is shutting down or booting, only root can log in; wait for it with --wait 15m"
+                                            .formatted(node));
+                        }
                         next.add("mend the way to %s; why it does not answer stands beside it".formatted(node));
                     }
                 }
