@@ -12,16 +12,19 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
 /**
@@ -35,9 +38,11 @@ import java.util.stream.Stream;
  * @param privateKey the key to log in with
  * @param become whether to become root after the login
  * @param sshArgs {@code ssh_args}, {@code ssh_common_args} and {@code ssh_extra_args}
- * @param vaultPasswordFiles where the vault's passwords are
+ * @param vaultIds where the vault's passwords are
  * @param uncheckedHostKeys what would have host keys not checked
  * @param otherBecome how the file would have somebody become another user than root, or by another way than sudo
+ * @param ignoredFiles regular expressions for the names in an inventory directory that are not read
+ * @param mergesHashes whether {@code hash_behaviour} is {@code merge}
  */
 public record AnsibleConfig(
         Optional<Path> file,
@@ -47,9 +52,11 @@ public record AnsibleConfig(
         Optional<Path> privateKey,
         boolean become,
         SshArgs sshArgs,
-        List<Path> vaultPasswordFiles,
+        List<VaultId> vaultIds,
         Optional<String> uncheckedHostKeys,
-        Optional<String> otherBecome) {
+        Optional<String> otherBecome,
+        List<String> ignoredFiles,
+        boolean mergesHashes) {
 
     /** Nothing is configured. */
     public static final AnsibleConfig NONE = new AnsibleConfig(
@@ -62,7 +69,12 @@ public record AnsibleConfig(
             new SshArgs(Optional.empty(), Optional.empty(), Optional.empty()),
             List.of(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            List.of(),
+            false);
+
+    /** A file or program with a vault password, and the label that a client script is called with. */
+    public record VaultId(String label, Path file) {}
 
     /** What ssh gets on its command line, as Ansible keeps it: three texts that a shell would split. */
     public record SshArgs(Optional<String> args, Optional<String> common, Optional<String> extra) {}
@@ -76,11 +88,13 @@ public record AnsibleConfig(
 
     private static final Pattern SECTION = Pattern.compile("\\[([^]]+)].*");
     private static final Pattern SETTING = Pattern.compile("([^=:]+?)\\s*[=:]\\s*(.*)");
+    private static final Pattern QUOTED = Pattern.compile("['\"]([^'\"]*)['\"]");
     private static final Pattern VARIABLE = Pattern.compile("\\$(?:\\{(\\w+)}|(\\w+))");
 
     public AnsibleConfig {
         inventory = List.copyOf(inventory);
-        vaultPasswordFiles = List.copyOf(vaultPasswordFiles);
+        vaultIds = List.copyOf(vaultIds);
+        ignoredFiles = List.copyOf(ignoredFiles);
     }
 
     /** Whether it says nothing about getting into hosts. */
@@ -95,7 +109,15 @@ public record AnsibleConfig(
                 NONE.sshArgs,
                 List.of(),
                 uncheckedHostKeys,
-                otherBecome));
+                otherBecome,
+                ignoredFiles,
+                mergesHashes));
+    }
+
+    /** Whether Ansible leaves out the entry of an inventory directory with this name. */
+    public boolean ignores(String name) {
+        return ignoredFiles.stream()
+                .anyMatch(pattern -> Pattern.compile(pattern).matcher(name).find());
     }
 
     /** What says all this, for a message. */
@@ -175,7 +197,7 @@ public record AnsibleConfig(
                         reader.text("ANSIBLE_SSH_ARGS", "ssh_connection.ssh_args"),
                         reader.text("ANSIBLE_SSH_COMMON_ARGS", "ssh_connection.ssh_common_args"),
                         reader.text("ANSIBLE_SSH_EXTRA_ARGS", "ssh_connection.ssh_extra_args")),
-                reader.vaultPasswordFiles(),
+                reader.vaultIds(),
                 reader.switchedOff("ANSIBLE_HOST_KEY_CHECKING", "defaults.host_key_checking")
                         .or(() -> reader.switchedOff(
                                 "ANSIBLE_SSH_HOST_KEY_CHECKING", "ssh_connection.host_key_checking")),
@@ -184,7 +206,11 @@ public record AnsibleConfig(
                         .map(method -> "become_method = " + method)
                         .or(() -> reader.text("ANSIBLE_BECOME_USER", "privilege_escalation.become_user")
                                 .filter(user -> !user.equals("root"))
-                                .map(user -> "become_user = " + user)));
+                                .map(user -> "become_user = " + user)),
+                reader.ignoredFiles(),
+                reader.text("ANSIBLE_HASH_BEHAVIOUR", "defaults.hash_behaviour")
+                        .filter("merge"::equals)
+                        .isPresent());
     }
 
     /** As Python's configparser reads it, with the comments that Ansible allows behind a value. */
@@ -192,6 +218,8 @@ public record AnsibleConfig(
         Map<String, String> settings = new LinkedHashMap<>();
         String section = "";
         String last = "";
+        Set<String> sections = new LinkedHashSet<>();
+        int indent = 0;
         int number = 0;
         for (String raw : text.lines().toList()) {
             number++;
@@ -199,14 +227,17 @@ public record AnsibleConfig(
             if (line.isBlank() || line.strip().startsWith("#")) {
                 continue;
             }
-            if (Character.isWhitespace(line.charAt(0)) && !last.isEmpty()) {
+            int depth = line.length() - line.stripLeading().length();
+            if (depth > indent && !last.isEmpty()) {
                 settings.merge(last, line.strip(), (before, more) -> (before + "\n" + more).strip());
                 continue;
             }
+            indent = depth;
             Matcher header = SECTION.matcher(line.strip());
             Matcher setting = SETTING.matcher(line.strip());
             if (header.matches()) {
                 section = header.group(1);
+                sections.add(section);
                 last = "";
             } else if (setting.matches()) {
                 last = section + "." + setting.group(1).toLowerCase(Locale.ROOT);
@@ -219,6 +250,12 @@ public record AnsibleConfig(
                                 .formatted(Clean.line(line.strip(), 60)));
             }
         }
+        // Every section that exists inherits from [DEFAULT].
+        Map.copyOf(settings).forEach((key, value) -> {
+            if (key.startsWith("DEFAULT.")) {
+                sections.forEach(name -> settings.putIfAbsent(name + key.substring("DEFAULT".length()), value));
+            }
+        });
         return settings;
     }
 
@@ -297,10 +334,11 @@ public record AnsibleConfig(
             }
         }
 
-        /** Of a label only the file counts: whichever password fits is the right one. */
-        List<Path> vaultPasswordFiles() {
-            List<Path> files = new ArrayList<>();
-            path("ANSIBLE_VAULT_PASSWORD_FILE", "defaults.vault_password_file").ifPresent(files::add);
+        /** Every password is tried, whatever its label. */
+        List<VaultId> vaultIds() {
+            List<VaultId> files = new ArrayList<>();
+            path("ANSIBLE_VAULT_PASSWORD_FILE", "defaults.vault_password_file")
+                    .ifPresent(path -> files.add(new VaultId(VaultPassword.DEFAULT_LABEL, path)));
             boolean fromVariable =
                     environment.apply("ANSIBLE_VAULT_IDENTITY_LIST").isPresent();
             for (String item : text("ANSIBLE_VAULT_IDENTITY_LIST", "defaults.vault_identity_list")
@@ -308,10 +346,40 @@ public record AnsibleConfig(
                     .orElse(new String[0])) {
                 String file = item.substring(item.indexOf('@') + 1).strip();
                 if (!file.isEmpty() && !file.startsWith("prompt")) {
-                    files.add(resolve(file, fromVariable));
+                    String label = item.contains("@")
+                            ? item.substring(0, item.indexOf('@')).strip()
+                            : VaultPassword.DEFAULT_LABEL;
+                    files.add(new VaultId(label, resolve(file, fromVariable)));
                 }
             }
             return files;
+        }
+
+        List<String> ignoredFiles() {
+            List<String> patterns = new ArrayList<>();
+            String variable = "ANSIBLE_INVENTORY_IGNORE_REGEX";
+            for (String pattern : list(variable, "inventory.ignore_patterns", "defaults.inventory_ignore_patterns")) {
+                try {
+                    patterns.add(Pattern.compile(pattern).pattern());
+                } catch (PatternSyntaxException e) {
+                    problems.add(
+                            Where.in(place(variable)),
+                            "ignore_patterns has \"%s\", which is not a regular expression that holdfast supports (%s): rewrite it"
+                                    .formatted(Clean.line(pattern, 80), e.getDescription()));
+                }
+            }
+            list("ANSIBLE_INVENTORY_IGNORE", "inventory.ignore_extensions", "defaults.inventory_ignore_extensions")
+                    .forEach(extension -> patterns.add(Pattern.quote(extension) + "$"));
+            return patterns;
+        }
+
+        /** A comma-separated list. Of a template, as {@code ansible-config init} writes it, the quoted items count. */
+        private List<String> list(String variable, String key, String olderKey) {
+            String text = text(variable, key).or(() -> text(variable, olderKey)).orElse("");
+            Stream<String> items = text.startsWith("{{")
+                    ? QUOTED.matcher(text).results().map(match -> match.group(1))
+                    : Stream.of(text.split(",")).map(item -> unquoted(item.strip()));
+            return items.filter(item -> !item.isEmpty()).toList();
         }
 
         List<String> inventory() {

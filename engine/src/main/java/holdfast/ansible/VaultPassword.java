@@ -9,10 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 
 /** The password of a vault: a file's text, or what the file prints where it is a program. */
 public final class VaultPassword {
+
+    static final String DEFAULT_LABEL = "default";
 
     private static final int LIMIT = 64 << 10;
 
@@ -23,16 +26,22 @@ public final class VaultPassword {
 
     /** @throws NotOpened with what is wrong with the file, as the end of a sentence that begins with its name */
     public static Secret read(Path file) throws NotOpened {
-        return read(file, PATIENCE);
+        return read(file, DEFAULT_LABEL);
+    }
+
+    /** @param label passed as {@code --vault-id} to a program whose name ends in {@code -client}, as Ansible does */
+    public static Secret read(Path file, String label) throws NotOpened {
+        return read(file, label, PATIENCE);
     }
 
     /** @param patience how long a program may take */
-    static Secret read(Path file, Duration patience) throws NotOpened {
+    static Secret read(Path file, String label, Duration patience) throws NotOpened {
         if (!Files.exists(file)) {
             throw new NotOpened("is not there");
         }
         try {
-            byte[] bytes = Files.isRegularFile(file) && Files.isExecutable(file) ? printed(file, patience) : kept(file);
+            byte[] bytes =
+                    Files.isRegularFile(file) && Files.isExecutable(file) ? printed(file, label, patience) : kept(file);
             String text = StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes))
@@ -56,8 +65,10 @@ public final class VaultPassword {
     }
 
     /** Such a program often asks a person, so it has the terminal. */
-    private static byte[] printed(Path program, Duration patience) throws IOException, NotOpened {
-        ProcessBuilder builder = new ProcessBuilder(program.toAbsolutePath().toString())
+    private static byte[] printed(Path program, String label, Duration patience) throws IOException, NotOpened {
+        String name = program.toAbsolutePath().toString();
+        ProcessBuilder builder = new ProcessBuilder(
+                        name.matches(".*-client(\\.[^./]*)?") ? List.of(name, "--vault-id", label) : List.of(name))
                 .redirectInput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         try {

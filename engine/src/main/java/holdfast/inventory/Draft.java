@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -40,6 +41,9 @@ final class Draft {
     private static final int MAX_NAME = 253;
     private static final Pattern BRACKETED = Pattern.compile("\\[([0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*)](?::(\\d+))?");
     private static final Pattern WITH_PORT = Pattern.compile("([^:]*(?:\\[[^\\]]*][^:\\[]*)*):(\\d+)");
+
+    /** The names in an inventory directory that ansible.cfg leaves out. */
+    Predicate<String> ignored = name -> false;
 
     /** A host as the sources describe it. */
     static final class DraftHost {

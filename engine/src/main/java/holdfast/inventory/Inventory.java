@@ -8,6 +8,7 @@ import holdfast.policy.Policy;
 import holdfast.problem.Problem;
 import holdfast.problem.Problems;
 import holdfast.problem.Where;
+import holdfast.text.Clean;
 import holdfast.yaml.TextFile;
 import holdfast.yaml.Value;
 import holdfast.yaml.Value.Kind;
@@ -84,6 +85,12 @@ public final class Inventory {
         Policies policies = Policies.read(policyFiles, problems);
         Draft draft = new Draft(problems, surroundings.vault(), surroundings.trusted());
         draft.notices.addAll(surroundings.notices());
+        draft.ignored = surroundings.ansible()::ignores;
+        if (surroundings.ansible().mergesHashes()) {
+            draft.notices.add(
+                    "hash_behaviour = merge in %s is not supported: a later map replaces an earlier one, so check the addresses and users with 'holdfast inventory list'"
+                            .formatted(Clean.line(surroundings.ansible().source())));
+        }
         Sources reader = new Sources(draft, policies);
         reader.read(sources, surroundings.project());
         reader.checkPolicies();

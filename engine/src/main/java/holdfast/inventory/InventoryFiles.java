@@ -70,7 +70,7 @@ final class InventoryFiles {
         Map<Path, String> unrelated = new LinkedHashMap<>();
         boolean any = false;
         for (Path entry : list(directory, problems, problems)) {
-            if (isIgnored(name(entry))) {
+            if (isIgnored(name(entry)) || draft.ignored.test(name(entry))) {
                 continue;
             }
             if (Files.isDirectory(entry)) {

@@ -3,6 +3,9 @@ package holdfast.ansible;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.inventory.Surroundings;
 import holdfast.problem.Problems;
 import holdfast.text.Names;
 import java.io.IOException;
@@ -130,7 +133,7 @@ final class AnsibleConfigTest {
         assertThat(config.remoteUser()).contains("ops");
         assertThat(config.remotePort()).hasValue(2222);
         assertThat(config.privateKey()).contains(Path.of("/home/me/.ssh/fleet"));
-        assertThat(config.vaultPasswordFiles()).containsExactly(dir.resolve(".vault"));
+        assertThat(config.vaultIds()).extracting(AnsibleConfig.VaultId::file).containsExactly(dir.resolve(".vault"));
         assertThat(config.become()).isTrue();
         assertThat(config.sshArgs().args()).contains("-o ControlMaster=auto\n-J jump");
     }
@@ -154,11 +157,58 @@ final class AnsibleConfigTest {
     }
 
     @Test
+    void indentedKeysAreSettingsAndOnlyDeeperLinesContinueThem() throws IOException {
+        AnsibleConfig config = read("[defaults]\n  forks = 10\n  inventory = /a,\n    /b\n  remote_user = ops\n");
+
+        assertThat(config.inventory()).containsExactly("/a", "/b");
+        assertThat(config.remoteUser()).contains("ops");
+    }
+
+    @Test
+    void sectionsThatExistInheritFromDefault() throws IOException {
+        assertThat(read("[DEFAULT]\nremote_user = ops\n[defaults]\n").remoteUser())
+                .contains("ops");
+        assertThat(read("[DEFAULT]\nremote_user = ops\n").remoteUser()).isEmpty();
+    }
+
+    @Test
+    void ignoredFilesOfAnInventoryDirectoryAreNotRead() throws IOException {
+        Path hosts = Files.createDirectory(dir.resolve("hosts"));
+        Files.writeString(hosts.resolve("live"), "pve1\n");
+        Files.writeString(hosts.resolve("retired-2025"), "old1\n");
+        Files.writeString(hosts.resolve("lab.off"), "old2\n");
+        AnsibleConfig config = read(
+                "[defaults]\nhash_behaviour = merge\ninventory_ignore_extensions = .x, .off\n[inventory]\nignore_patterns = ^retired\n");
+
+        Inventory inventory = Inventory.load(
+                List.of(hosts.toString()),
+                List.of(),
+                List.of(),
+                new Surroundings(dir, name -> Optional.empty(), config, new Vault(List.of())));
+
+        assertThat(inventory.hosts()).extracting(Host::name).containsExactly("pve1");
+        assertThat(inventory.notices()).anyMatch(notice -> notice.startsWith("hash_behaviour = merge"));
+        assertThatThrownBy(() -> read("[inventory]\nignore_patterns = (\n")).hasMessageContaining("ignore_patterns");
+    }
+
+    @Test
+    void vaultClientScriptIsCalledWithItsLabel() throws Exception {
+        Path client = Files.writeString(dir.resolve("pw-client.sh"), "#!/bin/sh\necho \"$*\"\n");
+        assertThat(client.toFile().setExecutable(true)).isTrue();
+        AnsibleConfig.VaultId id = read("[defaults]\nvault_identity_list = prod@./pw-client.sh\n")
+                .vaultIds()
+                .getFirst();
+
+        assertThat(VaultPassword.read(id.file(), id.label()).reveal()).isEqualTo("--vault-id prod");
+    }
+
+    @Test
     void passwordsOfALabelCountTooAndWhatIsNoSettingIsTold() throws IOException {
         AnsibleConfig config = read(
                 "[defaults]\nvault_identity_list = lab@lab.pw, prod@~/prod.pw, x@prompt\nvault_password_file=.v\n");
 
-        assertThat(config.vaultPasswordFiles())
+        assertThat(config.vaultIds())
+                .extracting(AnsibleConfig.VaultId::file)
                 .containsExactly(dir.resolve(".v"), dir.resolve("lab.pw"), Path.of("/home/me/prod.pw"));
         assertThatThrownBy(() -> read("[defaults]\nremote_user ops\n"))
                 .hasMessageStartingWith(dir + "/ansible.cfg:2:1: \"remote_user ops\" is no setting");
@@ -191,7 +241,10 @@ final class AnsibleConfigTest {
                     .as(what)
                     .isEqualTo(text(expected, "user").filter(Names::isLogin));
             assertThat(config.privateKey().map(Path::toString)).as(what).isEqualTo(text(expected, "key"));
-            assertThat(config.vaultPasswordFiles().stream().map(Path::toString).findFirst())
+            assertThat(config.vaultIds().stream()
+                            .map(AnsibleConfig.VaultId::file)
+                            .map(Path::toString)
+                            .findFirst())
                     .as(what)
                     .isEqualTo(text(expected, "vault"));
             assertThat(config.become())

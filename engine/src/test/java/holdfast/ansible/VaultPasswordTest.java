@@ -38,7 +38,7 @@ final class VaultPasswordTest {
     void aProgramThatGivesNoneIsToldByItsReason(String script, String why) throws IOException {
         Path program = program(script);
 
-        assertThatThrownBy(() -> VaultPassword.read(program, Duration.ofSeconds(1)))
+        assertThatThrownBy(() -> VaultPassword.read(program, "default", Duration.ofSeconds(1)))
                 .isInstanceOf(NotOpened.class)
                 .hasMessage(why);
     }
@@ -48,7 +48,9 @@ final class VaultPasswordTest {
     void whatAProgramLeavesInTheBackgroundHoldsNobodyUp() throws IOException, NotOpened {
         Path program = program("echo secret\nwhile [ -e \"$0\" ]; do sleep 0.2; done &\nsleep 0.5");
 
-        assertThat(VaultPassword.read(program, Duration.ofSeconds(20)).reveal()).isEqualTo("secret");
+        assertThat(VaultPassword.read(program, "default", Duration.ofSeconds(20))
+                        .reveal())
+                .isEqualTo("secret");
     }
 
     private Path program(String script) throws IOException {

@@ -386,7 +386,9 @@ final class SelectionTest {
                 new SshArgs(Optional.of("-o A=1"), Optional.of("-o B=2"), Optional.of("-o C=3")),
                 List.of(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of(),
+                false);
         Path file = Files.writeString(dir.resolve("h.ini"), """
                 pve1 ansible_user=inv ansible_port=22 ansible_ssh_common_args='-J x'
                 pve2 ansible_become=no ansible_ssh_common_args="{{ lookup('env', 'GONE') }}"

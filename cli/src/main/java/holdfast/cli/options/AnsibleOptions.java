@@ -137,9 +137,10 @@ public final class AnsibleOptions {
 
     private static List<Secret> configured(AnsibleConfig ansible) throws NotOpened {
         List<Secret> passwords = new ArrayList<>();
-        for (Path file : ansible.vaultPasswordFiles()) {
+        for (AnsibleConfig.VaultId id : ansible.vaultIds()) {
+            Path file = id.file();
             try {
-                passwords.add(VaultPassword.read(file));
+                passwords.add(VaultPassword.read(file, id.label()));
             } catch (NotOpened e) {
                 throw new NotOpened("is encrypted with ansible-vault, and %s, which %s names for the password, %s"
                         .formatted(Clean.line(file.toString()), Clean.line(ansible.source()), e.why()));
