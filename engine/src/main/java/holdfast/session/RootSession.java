@@ -280,15 +280,21 @@ public final class RootSession implements AutoCloseable {
                 : execution.exit().isPresent()
                         ? "exit status " + execution.exit().getAsInt()
                         : "no exit status";
-        String complaint =
-                said.lines().filter(line -> !line.isBlank()).findFirst().orElse("");
+        String complaint = (said + "\n" + new String(execution.stdout(), UTF_8))
+                .lines()
+                .filter(line -> !line.isBlank())
+                .findFirst()
+                .orElse("");
+        String advice = said.contains("password has expired") || said.contains("Password change required")
+                ? "the password of %s has expired: change it, or reset its age with chage"
+                : "check for a forced command (command= in authorized_keys, ForceCommand in sshd_config), and the login shell of %s and its start-up files";
         return new NodeException(
                 Phase.PROBE,
-                "the script did not start on %s (%s%s): check the login shell of %s and its start-up files",
+                "the script did not start on %s (%s%s): %s",
                 target.name(),
                 Clean.line(reason, 200),
                 complaint.isEmpty() ? "" : "; it said: " + Clean.line(complaint, 200),
-                connection.user());
+                advice.formatted(connection.user()));
     }
 
     /** One attempt only: a wrong password tried three times can lock the account (pam_faillock). */

@@ -41,7 +41,10 @@ final class Algorithms {
                     BuiltinDHFactories.ecdhp521,
                     BuiltinDHFactories.dhg16_512,
                     BuiltinDHFactories.dhg14_256,
-                    BuiltinDHFactories.dhg18_512),
+                    BuiltinDHFactories.dhg18_512,
+                    // Twenty times as expensive, so only where a server offers nothing else.
+                    BuiltinDHFactories.sntrup761x25519,
+                    BuiltinDHFactories.sntrup761x25519_openssh),
             HostCertificateExchange::of));
 
     static final List<NamedFactory<Cipher>> CIPHERS = List.of(

@@ -11,14 +11,18 @@ import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.node.Secret;
 import holdfast.node.Target;
+import holdfast.session.RootSession;
+import holdfast.session.Sessions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -241,6 +245,27 @@ class OpenSshTest {
         ssh.variables.put("SSH_AUTH_SOCK", ssh.path("gone").toString());
         assertThat(whoami(ssh.target())).isEqualTo(ssh.user);
         assertThat(ssh.notices).anyMatch(notice -> notice.contains("ssh-agent"));
+    }
+
+    @Test
+    void serverThatOffersOnlySntrupIsReached() throws Exception {
+        ssh.close();
+        ssh.start("KexAlgorithms sntrup761x25519-sha512@openssh.com");
+        trust();
+        assertThat(whoami(ssh.target())).isEqualTo(ssh.user);
+    }
+
+    @Test
+    void forcedCommandIsNamedWithItsOutput() throws Exception {
+        ssh.write(
+                "authorized_keys",
+                "command=\"echo Use the account debian, not root.;exit 142\" " + ssh.key(".ssh/id_ed25519"));
+        try (SshConnector connector = SshConnector.of(ssh.options());
+                RootSession session = new Sessions(connector, Optional.empty(), Clock.systemUTC()).open(ssh.target())) {
+            assertThatThrownBy(() -> session.run("true", Duration.ofSeconds(20), 1000))
+                    .hasMessageContaining("it said: Use the account debian, not root.")
+                    .hasMessageContaining("command= in authorized_keys");
+        }
     }
 
     @Test
