@@ -60,6 +60,8 @@ jobs:
       image: registry.example.com/holdfast:1
       options: --user root
     steps:
+      # A self-hosted workspace keeps the reports of earlier runs.
+      - run: rm -f shard-*.json
       - uses: actions/download-artifact@v4
         with:
           pattern: shard-*

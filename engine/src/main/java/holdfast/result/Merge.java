@@ -4,6 +4,7 @@ import holdfast.check.Severity;
 import holdfast.discovery.Comparison;
 import holdfast.policy.Waiver;
 import holdfast.proxmox.NodeFacts;
+import holdfast.text.Clean;
 import holdfast.text.Digests;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -106,6 +107,16 @@ public record Merge(Run run, List<String> split) {
             if (shard.get().count() != count) {
                 return Optional.of("%s is shard %s, and %s is one of %d"
                         .formatted(name, shard.get().label(), first, count));
+            }
+            String round = one.context().shard().map(Shard::round).orElse("");
+            if (!shard.get().round().equals(round)) {
+                return Optional.of(
+                        "%s and %s are from different rounds ('%s' and '%s'): remove the report of the earlier round, and run its shard again"
+                                .formatted(
+                                        first,
+                                        name,
+                                        Clean.line(round, 100),
+                                        Clean.line(shard.get().round(), 100)));
             }
             String twin = numbers.putIfAbsent(shard.get().number(), name);
             if (twin != null) {

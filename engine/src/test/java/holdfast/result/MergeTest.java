@@ -164,6 +164,28 @@ final class MergeTest {
     }
 
     @Test
+    void shardsOfDifferentRoundsAreRefused() {
+        Map<String, Run> parts = new LinkedHashMap<>();
+        for (int number : List.of(1, 2)) {
+            Run run = part(number, 2, 2, "p", List.of("pve" + number));
+            Run.Context context = run.context().of(new Shard(number, 2, 2, "10" + number));
+            parts.put(
+                    number + ".json",
+                    new Run(
+                            run.id(),
+                            "scan",
+                            run.startedAt(),
+                            run.finishedAt(),
+                            context,
+                            run.checks(),
+                            run.nodes(),
+                            List.of()));
+        }
+
+        assertThat(Merge.mismatch(parts).orElseThrow()).contains("different rounds ('101' and '102')");
+    }
+
+    @Test
     void partsThatDoNotBelongTogetherAreToldByTheCause() {
         Run one = part(1, 2, 2, "p", List.of("pve1"));
         assertThat(mismatch(one, part(2, 2, 2, "p", List.of("pve2")))).isEmpty();

@@ -19,6 +19,7 @@ import holdfast.report.json.JsonReader;
 import holdfast.result.Merge;
 import holdfast.result.Run;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,13 @@ final class ReportMergeCommand implements Callable<Integer> {
             throw new UsageError("these reports do not make one run: " + why);
         });
         Merge merge = Merge.of(List.copyOf(parts.values()), ShardOptions.checks());
+        Duration span = Duration.between(merge.run().startedAt(), merge.run().finishedAt());
+        if (span.toHours() >= 6) {
+            new Notices(terminal, view.quiet)
+                    .trouble(
+                            "these reports were made up to %d hours apart: check that they belong to one run, and give its shards the same --round"
+                                    .formatted(span.toHours()));
+        }
         int shown = 0;
         if (!merge.split().isEmpty()) {
             new Notices(terminal, view.quiet).trouble(Archive.apart(merge.split()));

@@ -56,7 +56,7 @@ public final class ShardOptions {
     }
 
     Optional<Shard> shard() {
-        return Optional.ofNullable(shard);
+        return Optional.ofNullable(shard).map(part -> part.in(round == null ? "" : round));
     }
 
     /** What the parts of this run have in common. */

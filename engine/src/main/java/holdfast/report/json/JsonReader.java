@@ -223,7 +223,11 @@ public final class JsonReader {
                                         .flatMap(label -> Shard.of(
                                                 label.text(),
                                                 Math.toIntExact(
-                                                        run.at("selection").number("hosts"))))),
+                                                        run.at("selection").number("hosts"))))
+                                        .map(shard -> shard.in(run.at("selection")
+                                                .optional("round")
+                                                .map(Value::text)
+                                                .orElse("")))),
                         run.at("selection").texts("checks"),
                         root.list("nodes", JsonReader::node),
                         root.list("clusters", JsonReader::cluster))

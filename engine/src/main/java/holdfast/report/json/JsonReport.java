@@ -130,6 +130,9 @@ public final class JsonReport {
         run.context().shard().ifPresent(shard -> {
             selection.put("shard", shard.label());
             selection.put("hosts", shard.hosts());
+            if (!shard.round().isEmpty()) {
+                selection.put("round", shard.round());
+            }
         });
         strings(selection.putArray("checks"), run.checks());
     }
