@@ -226,34 +226,23 @@ final class Overview {
     private void doubt(List<Reason> same) {
         Topic topic = new Topic("", same);
         String message = Clean.line(same.get(0).finding().message());
-        int colon = colon(message);
-        headline(Finding.Status.UNKNOWN, colon < 0 ? message : message.substring(0, colon));
         List<String> checks = same.stream()
                 .map(reason -> reason.finding().check())
                 .distinct()
                 .map(check -> Clean.line(check, 80))
                 .toList();
+        headline(
+                Finding.Status.UNKNOWN,
+                checks.size() == 1
+                        ? "Unknown: " + Clean.line(same.get(0).finding().title())
+                        : "Unknown: %d checks, for the same reason".formatted(checks.size()));
         wrapped("cannot tell  %s%s  on %s"
                 .formatted(
                         String.join(", ", checks.subList(0, Math.min(SENTENCES, checks.size()))),
                         checks.size() > SENTENCES ? " and %d more".formatted(checks.size() - SENTENCES) : "",
                         topic.everywhere().names(NAMES)));
-        if (colon >= 0) {
-            wrapped(message.substring(colon + 2));
-        }
+        wrapped(message);
         out.println();
-    }
-
-    /** Where the first clause ends; what stands in brackets belongs to it. */
-    private static int colon(String message) {
-        int open = 0;
-        for (int i = 0; i < message.length(); i++) {
-            open += message.charAt(i) == '(' ? 1 : message.charAt(i) == ')' ? -1 : 0;
-            if (open == 0 && message.startsWith(": ", i)) {
-                return i;
-            }
-        }
-        return -1;
     }
 
     private void silent(Run run) {
