@@ -123,7 +123,7 @@ sql() { sqlite3 -batch -init /dev/null "$@"; }
 log_header() { bounded od -An -tx1 -N32 "$database-wal"; }
 copied() {
     rm -rf config.db* pve
-    if ls -l "/proc/$(cat /run/pve-cluster.pid)/fd" | grep -q 'config\.db-\(wal\|shm\) (deleted)$'; then
+    if readlink "/proc/$(cat /run/pve-cluster.pid)"/fd/* | grep -q 'config\.db-\(wal\|shm\) (deleted)$'; then
         fail 'pmxcfs writes to a deleted write-ahead log, so a backup would lack recent changes: see the check backup.pmxcfs-log'
     fi
     # What is written at this moment may be in one and not in the other.
