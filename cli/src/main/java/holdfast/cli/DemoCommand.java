@@ -2,11 +2,13 @@ package holdfast.cli;
 
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
+import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.ColourOption;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.Settings;
 import holdfast.lab.embedded.PracticeCluster;
+import holdfast.store.ExecutableDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +57,16 @@ final class DemoCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         System.setProperty(Settings.PROPERTY, "none");
         String program = RunOptions.program();
+        if (!PracticeCluster.hasPerlLibrary()) {
+            throw new UsageError(
+                    "the demo cannot start: its simulated nodes need Perl's standard library (real scans do not). On Debian: apt install perl");
+        }
+        try {
+            // The simulated nodes' commands are scripts in a temporary directory.
+            System.setProperty("java.io.tmpdir", ExecutableDirectory.temporary().toString());
+        } catch (IOException e) {
+            throw new UsageError("the demo cannot start: " + e.getMessage());
+        }
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.closeAtExit();
             terminal.out()

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The program after a run as a process of its own.
+ * The program after a run as a process of its own, and as an ordinary user.
  *
  * @param said on both outputs
  */
@@ -18,7 +18,15 @@ public record Launched(int code, String said) {
 
     /** Starts it in a directory, by a shell that has run {@code before}. */
     public static Launched in(Path directory, String before, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
+        return in(List.of(), directory, before, words);
+    }
+
+    /** @param wrapper a command that still runs with the test's privileges, and starts the rest */
+    static Launched in(List<String> wrapper, Path directory, String before, String... words)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(wrapper);
+        command.addAll(OrdinaryUser.prefix());
+        command.addAll(List.of(
                 "/bin/sh",
                 "-c",
                 before + "exec \"$@\"",
@@ -30,13 +38,15 @@ public record Launched(int code, String said) {
                 "-Dholdfast.program=./holdfast",
                 "-Dholdfast.state=" + directory.resolve("state"),
                 "-cp",
-                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                OrdinaryUser.classPath(),
                 "holdfast.cli.Main"));
         command.addAll(List.of(words));
-        Process process = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .start();
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
+        builder.environment().put("HOME", directory.toString());
+        builder.environment().keySet().removeIf(name -> name.startsWith("XDG_") || name.equals("TMPDIR"));
+        OrdinaryUser.lend(directory, true);
+        Process process = builder.start();
         try {
             process.getOutputStream().close();
             String said = new String(process.getInputStream().readAllBytes(), UTF_8);
@@ -44,6 +54,7 @@ public record Launched(int code, String said) {
             return new Launched(process.exitValue(), said);
         } finally {
             process.destroyForcibly();
+            OrdinaryUser.lend(directory, false);
         }
     }
 }

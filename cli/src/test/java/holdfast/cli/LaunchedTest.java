@@ -2,14 +2,18 @@ package holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.backup.SomeCopy;
 import holdfast.cli.fix.FixBench;
 import holdfast.lab.embedded.PracticeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What only a process of its own has: a directory that it was started in, and an end. */
@@ -22,6 +26,7 @@ final class LaunchedTest extends OwnState {
 
     /** The client's files of a practice cluster, to be named relative to the test's directory. */
     private void lay(PracticeCluster cluster) throws IOException {
+        OrdinaryUser.give(cluster.directory());
         Files.copy(cluster.inventory(), directory.resolve("fleet.yml"));
         Files.writeString(
                 directory.resolve("ways"),
@@ -77,6 +82,42 @@ final class LaunchedTest extends OwnState {
         } finally {
             System.clearProperty("holdfast.program");
         }
+    }
+
+    /** As on a hardened machine: nothing in /tmp can be executed, and the home directory is read-only. */
+    private Launched hardened(String... words) throws IOException, InterruptedException {
+        Path home = Files.createDirectories(directory.resolve("home"));
+        String mounts = "mount --bind /tmp /tmp && mount -o remount,bind,noexec /tmp && mount --bind \"$0\" \"$0\""
+                + " && mount -o remount,bind,ro \"$0\" && cd \"$PWD\" && exec \"$@\"";
+        return Launched.in(
+                List.of("unshare", "--mount", "sh", "-c", mounts, home.toString()),
+                directory,
+                "export HOME='%s'; ! touch \"$HOME/x\" 2>/dev/null || exit 99; ".formatted(home),
+                words);
+    }
+
+    @Test
+    @Tag("netns")
+    void worksWithNoexecTmpAndReadOnlyHome() throws IOException, InterruptedException {
+        Files.write(directory.resolve("backup.tar.gz"), new SomeCopy().bytes());
+        Launched checked = hardened("backup", "check", "backup.tar.gz");
+        assertThat(checked.code()).as(checked.said()).isZero();
+
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            lay(cluster);
+            Launched scanned = hardened("scan", "-i", "fleet.yml", "-F", "ways", "--private-key", "key", "-t", "sshd");
+            assertThat(scanned.code()).as(scanned.said()).isZero();
+            assertThat(hardened("history").said()).contains(" scan");
+        }
+
+        assertThat(hardened("demo").said()).contains("3 nodes: 0 clean, 3 with failures");
+    }
+
+    @Test
+    void demoNamesThePackageThatItLacks() throws IOException, InterruptedException {
+        Launched ended = launch("PATH=/nonexistent; ", "demo");
+        assertThat(ended.code()).as(ended.said()).isEqualTo(2);
+        assertThat(ended.said()).contains("apt install perl");
     }
 
     @Test

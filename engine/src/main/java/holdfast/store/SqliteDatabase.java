@@ -127,6 +127,8 @@ record SqliteDatabase(Path file) implements Database {
             // Where the driver has none for this machine, it says so when a history is opened.
             if (library != null) {
                 Files.copy(library, file);
+                // Only then does Files.isExecutable show a noexec mount.
+                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
             }
         }
     }
@@ -141,16 +143,19 @@ record SqliteDatabase(Path file) implements Database {
 
     /** @param preferred where there may be room, and nobody else can write */
     static void unpackBeside(Optional<Path> preferred) throws IOException {
-        if (Files.isRegularFile(Path.of(
-                        System.getProperty("org.sqlite.lib.path", ""), System.getProperty("org.sqlite.lib.name", "")))
+        Path cached =
+                Path.of(System.getProperty("org.sqlite.lib.path", ""), System.getProperty("org.sqlite.lib.name", ""));
+        if ((Files.isRegularFile(cached) && Files.isExecutable(cached))
                 || System.getProperty("org.sqlite.tmpdir") != null) {
             return;
         }
         boolean room = preferred.isPresent()
-                && Files.isWritable(preferred.get())
+                && ExecutableDirectory.isUsable(preferred.get())
                 && Files.getFileStore(preferred.get()).getUsableSpace() > LIBRARY;
         // A full disk, or a history to look at only: a directory of our own elsewhere does as well.
-        Path directory = room ? preferred.get() : Files.createTempDirectory("holdfast-", PRIVATE_DIRECTORY);
+        Path directory = room
+                ? preferred.get()
+                : Files.createTempDirectory(ExecutableDirectory.temporary(), "holdfast-", PRIVATE_DIRECTORY);
         if (!room) {
             directory.toFile().deleteOnExit();
         }

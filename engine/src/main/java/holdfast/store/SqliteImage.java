@@ -20,6 +20,15 @@ public final class SqliteImage implements AutoCloseable {
 
     private final Connection connection;
 
+    /** SQLite's native library cannot be loaded on this machine. */
+    public static final class Unavailable extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private Unavailable(Exception cause) {
+            super("SQLite's library cannot be loaded: " + cause.getMessage(), cause);
+        }
+    }
+
     private SqliteImage(Connection connection) {
         this.connection = connection;
     }
@@ -27,11 +36,17 @@ public final class SqliteImage implements AutoCloseable {
     /**
      * @param file is changed where it says how it was written
      * @throws StoreException when that is no database
+     * @throws Unavailable when SQLite itself cannot be loaded, which says nothing about the file
      */
     public static SqliteImage open(byte[] file) throws StoreException {
+        Connection connection;
         try {
             SqliteDatabase.unpackBeside(Optional.empty());
-            Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
+            connection = DriverManager.getConnection("jdbc:sqlite::memory:");
+        } catch (SQLException | IOException e) {
+            throw new Unavailable(e);
+        }
+        try {
             try {
                 if (file.length > WRITE_VERSION + 1) {
                     file[WRITE_VERSION] = 1;
@@ -46,7 +61,7 @@ public final class SqliteImage implements AutoCloseable {
                 connection.close();
                 throw e;
             }
-        } catch (SQLException | IOException e) {
+        } catch (SQLException e) {
             throw new StoreException(e, "it is no database of SQLite: %s", String.valueOf(e.getMessage()));
         }
     }

@@ -6,6 +6,7 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.ScreenOptions;
+import holdfast.store.SqliteImage;
 import holdfast.text.Clean;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -90,6 +91,11 @@ public final class BackupCheckCommand implements Callable<Integer> {
             return 1;
         } catch (Unsealed.Locked e) {
             screen.err().println("holdfast: %s: %s".formatted(name, Clean.line(e.why(), 500)));
+            return 3;
+        } catch (SqliteImage.Unavailable e) {
+            screen.err()
+                    .println("holdfast: %s cannot be checked: %s"
+                            .formatted(name, Clean.line(String.valueOf(e.getMessage()), 500)));
             return 3;
         } catch (IOException e) {
             screen.err()

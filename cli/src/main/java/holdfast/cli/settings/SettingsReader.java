@@ -14,7 +14,6 @@ import holdfast.yaml.Yaml;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
@@ -172,9 +171,7 @@ final class SettingsReader {
     private static boolean isOwnEntry(Path path) throws IOException {
         Path self = Path.of("/proc/self");
         Object owner = Files.getAttribute(path, "unix:uid");
-        return (owner.equals(0)
-                        || !Files.exists(self)
-                        || owner.equals(Files.getAttribute(self, "unix:uid", LinkOption.NOFOLLOW_LINKS)))
+        return (owner.equals(0) || !Files.exists(self) || owner.equals(Files.getAttribute(self, "unix:uid")))
                 && !Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_WRITE);
     }
 
@@ -223,7 +220,7 @@ final class SettingsReader {
                     && !scalar.text().isBlank()
                     && scalar.kind() != Kind.NULL
                     && scalar.kind() != Kind.VAULT
-                    && (key != Key.FORKS || (scalar.kind() == Kind.INT && Key.isForks(scalar.text())))) {
+                    && (key != Key.FORKS || Key.isForks(scalar.text()))) {
                 found(key, scalar, file).ifPresent(values::add);
             } else {
                 String what = item instanceof Scalar scalar && !scalar.isNull() && scalar.kind() != Kind.VAULT

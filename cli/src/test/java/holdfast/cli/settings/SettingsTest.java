@@ -3,6 +3,7 @@ package holdfast.cli.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Launched;
+import holdfast.cli.OrdinaryUser;
 import holdfast.lab.embedded.PracticeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,9 +30,11 @@ final class SettingsTest {
         Path config = Files.createDirectories(directory.resolve("config/holdfast"));
         Files.createDirectories(directory.resolve("project"));
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            OrdinaryUser.give(cluster.directory());
             Files.writeString(
                     config.resolve("config.yml"),
-                    "inventory: %s\nssh_config: %s\nstore: none\n".formatted(cluster.inventory(), cluster.sshConfig()));
+                    "inventory: %s\nssh_config: %s\nstore: none\nforks: \"12\"\n"
+                            .formatted(cluster.inventory(), cluster.sshConfig()));
             Launched scan = start("scan", "--checks", "time.*");
             assertThat(scan.code()).as(scan.said()).isZero();
             assertThat(scan.said()).contains("1 node: 1 clean");

@@ -121,6 +121,20 @@ public final class PracticeCluster implements AutoCloseable {
         return UUID.randomUUID().toString().replace("-", "");
     }
 
+    /** Whether this machine has the Perl modules that the nodes need. Debian's {@code perl-base} alone lacks them. */
+    public static boolean hasPerlLibrary() throws InterruptedException {
+        try {
+            return new ProcessBuilder("perl", "-Mops", "-e", "1")
+                            .redirectErrorStream(true)
+                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                            .start()
+                            .waitFor()
+                    == 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Short, since people type it. */
     private static Path newDirectory() throws IOException {
         Path parent = Path.of(System.getProperty("java.io.tmpdir"));

@@ -1,0 +1,93 @@
+package holdfast.cli;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Where the tests run as root, the program is started as the user nobody: root passes permission checks that users fail. */
+public final class OrdinaryUser {
+
+    private static final int NOBODY = 65_534;
+    private static final boolean ROOT = System.getProperty("user.name").equals("root");
+    private static final String CLASS_PATH =
+            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+
+    private static @Nullable String copiedClassPath;
+
+    private OrdinaryUser() {}
+
+    /** The words before a command that give up root. */
+    static List<String> prefix() {
+        return ROOT ? List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups") : List.of();
+    }
+
+    /** The class path, copied to where that user can read it. */
+    static synchronized String classPath() throws IOException, InterruptedException {
+        if (!ROOT) {
+            return CLASS_PATH;
+        }
+        if (copiedClassPath == null) {
+            Path copies = Files.createTempDirectory("holdfast-class-path");
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> remove(copies)));
+            List<String> command = new ArrayList<>(List.of(
+                    "sh",
+                    "-ec",
+                    "n=0; for entry; do cp -rL \"$entry\" \"$0/$n\"; n=$((n + 1)); done; chmod -R a+rX \"$0\"",
+                    copies.toString()));
+            List<String> entries = new ArrayList<>();
+            for (String entry : CLASS_PATH.split(File.pathSeparator)) {
+                if (!entry.isEmpty() && Files.exists(Path.of(entry))) {
+                    command.add(entry);
+                    entries.add(copies.resolve(Integer.toString(entries.size())).toString());
+                }
+            }
+            if (new ProcessBuilder(command).start().waitFor() != 0) {
+                throw new IOException("the class path could not be copied to " + copies);
+            }
+            copiedClassPath = String.join(File.pathSeparator, entries);
+        }
+        return copiedClassPath;
+    }
+
+    private static void remove(Path directory) {
+        try (Stream<Path> all = Files.walk(directory)) {
+            all.toList().reversed().forEach(path -> path.toFile().delete());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Gives that user a directory and the files directly in it, such as the key and inventory of simulated nodes. */
+    public static void give(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory, 1)) {
+            own(all.filter(path -> path.equals(directory) || Files.isRegularFile(path)), NOBODY);
+        }
+    }
+
+    /** Gives that user the whole temporary directory that a path is in, or takes it back. */
+    static void lend(Path inside, boolean lent) throws IOException {
+        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+        if (!inside.startsWith(temporary)) {
+            throw new IllegalArgumentException("not in a temporary directory: " + inside);
+        }
+        try (Stream<Path> all =
+                Files.walk(temporary.resolve(temporary.relativize(inside).getName(0)))) {
+            own(all, lent ? NOBODY : 0);
+        }
+    }
+
+    private static void own(Stream<Path> paths, int uid) throws IOException {
+        if (ROOT) {
+            for (Path path : paths.toList()) {
+                Files.setAttribute(path, "unix:uid", uid, LinkOption.NOFOLLOW_LINKS);
+            }
+        }
+    }
+}
