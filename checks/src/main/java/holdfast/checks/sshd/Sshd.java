@@ -325,7 +325,8 @@ record Sshd(
         }
         return written instanceof Verdict.Fail fail
                 ? Verdict.unknown(
-                        "%s, so what it does now is not known; once it reads them: %s", unread.get(), fail.because())
+                        "%s, so what it does now is not known; once it reads them: %s; run '%s' and scan again",
+                        unread.get(), fail.because(), reloadCommand())
                 : Verdict.unknown(
                         "the files are right, but %s: run '%s' and scan again", unread.get(), reloadCommand());
     }

@@ -120,6 +120,7 @@ final class RootLoginTest {
     @Test
     void adviceRestartsASocketActivatedSshd() {
         on(installed().socketActivated()).advising("sshd -t && systemctl try-restart ssh");
+        on(installed().socketActivated().changedSecondsAfterStart(60)).cannotTell("run 'systemctl try-restart ssh'");
         on(node().socketActivated().changedSecondsAfterStart(60)).cannotTell("run 'systemctl try-restart ssh'");
     }
 
