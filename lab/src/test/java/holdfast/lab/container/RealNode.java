@@ -407,6 +407,25 @@ public final class RealNode {
         sh("systemctl disable -q --now fail2ban; systemctl reset-failed fail2ban; rm -f /var/lib/fail2ban/*");
     }
 
+    /** Installs Debian's Ceph and starts one monitor, without authentication, on the node's network. */
+    public void startCephMonitor() {
+        sh("export DEBIAN_FRONTEND=noninteractive; { apt-get -qq update && apt-get -y -qq --no-install-recommends"
+                + " -o Dpkg::Options::=--force-unsafe-io install ceph-mon; } 2>&1");
+        writeFile("/etc/pve/ceph.conf", """
+                [global]
+                fsid = 0b6f5c1e-6d0f-4c55-9a53-7f0a1f3d2c11
+                mon_host = %1$s
+                mon_initial_members = a
+                public_network = %1$s/24
+                auth_cluster_required = none
+                auth_service_required = none
+                auth_client_required = none
+                mon_data_avail_crit = 0
+                """.formatted(address()));
+        sh("ln -s /etc/pve/ceph.conf /etc/ceph/ceph.conf && ceph-mon --mkfs -i a 2>&1 && ceph-mon -i a >/dev/null 2>&1");
+        await("serving Ceph", "ceph --connect-timeout 5 osd stat");
+    }
+
     /** The address of the practice network's time source. */
     public String timeSource() {
         return readFile("/etc/holdfast-lab/timesource").strip();

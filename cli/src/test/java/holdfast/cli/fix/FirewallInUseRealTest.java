@@ -1,0 +1,101 @@
+package holdfast.cli.fix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.fix.Outcome;
+import holdfast.journal.Entry.State;
+import holdfast.lab.container.RealCluster;
+import holdfast.lab.container.RealNode;
+import holdfast.lab.container.Release;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The firewall is enabled on a cluster with a real Ceph monitor, a guest behind NAT and a second SSH port. */
+@Tag("containers")
+final class FirewallInUseRealTest {
+
+    private static final String CHECK = "firewall.enabled";
+    private static final String BRIDGE_NETFILTER = "/proc/sys/net/bridge/bridge-nf-call-iptables";
+
+    /** Only the settings of the container's own network namespace become writable. */
+    private static final String AS_SHIPPED = """
+            mount --bind /proc/sys/net /proc/sys/net && mount -o remount,bind,rw /proc/sys/net &&
+            ip link add vmbr1 type bridge && echo 0 >""" + BRIDGE_NETFILTER;
+
+    /** A container with firewall=1, connected as PVE::Network::tap_plug does it. */
+    private static final String NAT_GUEST = """
+            set -e
+            echo 1 >/proc/sys/net/ipv4/ip_forward
+            ip addr add 10.10.10.1/24 dev vmbr1
+            iptables-legacy -t nat -A POSTROUTING -s 10.10.10.0/24 ! -o vmbr1 -j MASQUERADE
+            ip netns add guest
+            ip link add fwbr200i0 type bridge
+            ip link add veth200i0 master fwbr200i0 type veth peer name eth0 netns guest
+            ip link add fwln200i0 master fwbr200i0 type veth peer name fwpr200p0
+            ip link set fwpr200p0 master vmbr1
+            for link in vmbr1 fwbr200i0 veth200i0 fwln200i0 fwpr200p0; do ip link set $link up; done
+            ip -n guest addr add 10.10.10.2/24 dev eth0
+            ip -n guest link set eth0 up
+            ip -n guest route add default via 10.10.10.1
+            """;
+
+    @Test
+    void whatIsInUseKeepsWorkingAndUndoRestoresKernelSettings(@TempDir Path directory) throws IOException {
+        try (RealCluster cluster = RealCluster.start(3, Release.BOOKWORM)) {
+            RealNode ceph = cluster.node("pve1");
+            RealNode nat = cluster.node("pve2");
+            RealNode ssh = cluster.node("pve3");
+            RealFix fix = new RealFix(cluster, directory);
+            cluster.onEveryNode(node -> node.sh(AS_SHIPPED));
+            ceph.startCephMonitor();
+            nat.sh(NAT_GUEST);
+            ssh.sshd("ports.conf", "Port 22\nPort 4185\n");
+
+            assertThat(fix.fix("ops", "", "--yes", "--checks", CHECK).out())
+                    .contains("guests behind NAT", "-j CT --zone 1", "nothing");
+            assertThat(ceph.exec("test -e /etc/pve/firewall/cluster.fw").exit()).isNotZero();
+
+            nat.sh("iptables-legacy -t raw -I PREROUTING -i fwbr+ -j CT --zone 1");
+            blockedCephRollsTheChangeBack(cluster, fix);
+
+            Invocation fixed = fix.fix("ops", "", "--yes", "--checks", CHECK);
+            assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
+            assertThat(fixed.out() + fixed.err()).doesNotContain("not verified");
+            cluster.onEveryNode(RealNode::awaitFirewall);
+            nat.sh("timeout 5 bash -c 'exec 3<>/dev/tcp/%s/3300'".formatted(ceph.address()));
+            nat.sh("ip netns exec guest ping -c 1 -w 5 " + cluster.controller());
+            try (Socket socket = new Socket()) {
+                socket.connect(new InetSocketAddress(ssh.address(), 4185), 5000);
+            }
+            assertBridgeNetfilter(cluster, "1");
+
+            Invocation undone = Invocation.of("undo", "last", "--yes");
+            assertThat(undone.code()).as(undone.out() + undone.err()).isZero();
+            assertBridgeNetfilter(cluster, "0");
+        }
+    }
+
+    private static void blockedCephRollsTheChangeBack(RealCluster cluster, RealFix fix) {
+        RealNode ceph = cluster.node("pve1");
+        String drop = "INPUT ! -i lo -p tcp --syn -m multiport --dports 3300,6789 -j DROP";
+        Outcome outcome = fix.run()
+                .at("health check/2", () -> ceph.sh("iptables-legacy -I " + drop))
+                .one(fix.plan("", CHECK, cluster.nodes().toArray(RealNode[]::new)));
+        ceph.sh("iptables-legacy -D " + drop);
+
+        assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.ROLLED_BACK);
+        assertThat(outcome.message()).contains("to ceph-mon on pve1", "the packets are dropped");
+        assertBridgeNetfilter(cluster, "0");
+    }
+
+    private static void assertBridgeNetfilter(RealCluster cluster, String value) {
+        cluster.onEveryNode(node ->
+                assertThat(node.readFile(BRIDGE_NETFILTER)).as(node.name()).isEqualTo(value + "\n"));
+    }
+}
