@@ -208,16 +208,14 @@ final class Health {
     }
 
     private static String script(List<HealthItem> items) {
-        StringBuilder script = new StringBuilder("begin\n");
-        if (items.stream().anyMatch(item -> item.call().getFirst().equals("test_proxy"))) {
-            script.append("make_ticket\n");
-        }
+        StringBuilder first = new StringBuilder();
+        StringBuilder withTicket = new StringBuilder();
         for (int i = 0; i < items.size(); i++) {
-            script.append(items.get(i).call().stream()
-                    .map(Shell::quote)
-                    .collect(Collectors.joining(" ", "start " + i + " ", "\n")));
+            List<String> call = items.get(i).call();
+            (call.getFirst().equals("test_proxy") ? withTicket : first)
+                    .append(call.stream().map(Shell::quote).collect(Collectors.joining(" ", "start " + i + " ", "\n")));
         }
-        return script.append("finish").toString();
+        return "begin\n" + first + (withTicket.isEmpty() ? "" : "make_ticket\n" + withTicket) + "finish";
     }
 
     private static String run(RootSession session, String calls) throws NodeException {

@@ -229,7 +229,8 @@ final class EnableFirewall {
                     "the files say what the policy wants and the services run, yet the kernel does something else",
                     "journalctl -u pve-firewall -n 50 says what keeps the rules from being loaded");
         }
-        if (!nftables && !loaded() && !traffic.settings().isEmpty()) {
+        boolean hooked = facts.ipv4() instanceof Reading.Known<Kernel>(var kernel) && kernel.hooked();
+        if (!nftables && !hooked && !traffic.settings().isEmpty()) {
             // First, so that it is undone last: the daemon has to have stopped by then.
             changes.addFirst(KernelSettings.restored(
                     traffic, nodeName(membership), callers.ownAddress().filter(own -> membership.clustered())));
