@@ -10,12 +10,14 @@ import holdfast.journal.RecordedRun;
 import holdfast.journal.Runs;
 import holdfast.node.Connection;
 import holdfast.node.Connector;
+import holdfast.node.HostKeyScanner;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.node.Target;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,11 @@ final class RootLoginHint implements Connector {
     @Override
     public Connection openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
         return connector.openUrgently(target, progress);
+    }
+
+    @Override
+    public Optional<HostKeyScanner> scanner() {
+        return connector.scanner();
     }
 
     @Override
