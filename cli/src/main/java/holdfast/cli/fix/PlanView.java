@@ -33,6 +33,7 @@ final class PlanView {
     private final Map<List<String>, String> shown = new HashMap<>();
 
     private static final int LONG = 20;
+    private static final int LONG_SCRIPT = 12;
 
     private String current = "";
 
@@ -110,7 +111,7 @@ final class PlanView {
                     "run",
                     "%s   (%s; at most %d s)"
                             .formatted(
-                                    command.command().strip(),
+                                    script(command.command().strip()),
                                     command.purpose(),
                                     command.limit().toSeconds()));
             if (!command.undo().isEmpty()) {
@@ -136,6 +137,11 @@ final class PlanView {
                         : "safe: no login to a node depends on it; a timer puts it back all the same should holdfast be cut off");
         target.notes().forEach(note -> line("note", note));
         out.println();
+    }
+
+    private String script(String text) {
+        long lines = text.lines().count();
+        return diffs || lines <= LONG_SCRIPT ? text : "a script of %d lines, shown with --diff".formatted(lines);
     }
 
     /** A service that does not run is left alone: that is said in words. */

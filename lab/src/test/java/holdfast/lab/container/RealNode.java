@@ -422,7 +422,8 @@ public final class RealNode {
                 auth_client_required = none
                 mon_data_avail_crit = 0
                 """.formatted(address()));
-        sh("ln -s /etc/pve/ceph.conf /etc/ceph/ceph.conf && ceph-mon --mkfs -i a 2>&1 && ceph-mon -i a >/dev/null 2>&1");
+        sh(
+                "ln -s /etc/pve/ceph.conf /etc/ceph/ceph.conf && ceph-mon --mkfs -i a 2>&1 && ceph-mon -i a >/dev/null 2>&1");
         await("serving Ceph", "ceph --connect-timeout 5 osd stat");
     }
 
