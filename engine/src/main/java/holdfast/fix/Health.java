@@ -153,8 +153,7 @@ final class Health {
     /** Tests again what worked before, through new connections. */
     void after(Attempt attempt, List<Baseline> baselines) throws Setback, InterruptedException {
         attempt.step(STEP);
-        for (Optional<String> broken :
-                SideBySide.map(PARALLEL, baselines, before -> broken(before, attempt.answerBy))) {
+        for (Optional<String> broken : SideBySide.map(PARALLEL, baselines, before -> broken(before, attempt))) {
             if (broken.isPresent()) {
                 throw new Setback(false, true, broken.get());
             }
@@ -162,18 +161,16 @@ final class Health {
         attempt.hasTime();
     }
 
-    private Optional<String> broken(Baseline before, long deadline) throws InterruptedException {
+    private Optional<String> broken(Baseline before, Attempt attempt) throws InterruptedException {
         long settled = System.nanoTime() + SETTLE.toNanos();
-        try (RootSession session = logins.open(before.node(), deadline)) {
-            List<Failure> failures = test(before.node(), session, before.working());
+        try (RootSession session = logins.open(before.node(), attempt.answerBy)) {
+            List<Failure> failures = unexpected(test(before.node(), session, before.working()), attempt.plan);
             while (!failures.isEmpty()
-                    && System.nanoTime() - deadline < 0
+                    && System.nanoTime() - attempt.answerBy < 0
                     && failures.stream().allMatch(failure -> mayRecover(failure, settled))) {
                 Thread.sleep(PAUSE.toMillis());
-                failures = test(
-                        before.node(),
-                        session,
-                        failures.stream().map(Failure::item).toList());
+                List<HealthItem> again = failures.stream().map(Failure::item).toList();
+                failures = unexpected(test(before.node(), session, again), attempt.plan);
             }
             return failures.stream()
                     .findFirst()
@@ -183,6 +180,19 @@ final class Health {
             return Optional.of(
                     "%s could not be checked: %s".formatted(before.node().name(), Clean.line(e.why(), 300)));
         }
+    }
+
+    /**
+     * A member reloads the certificates of the others at most once a minute (PVE::CertCache), so it rejects a new one until then.
+     * That the node serves the certificate which the member will load is tested by the requests to its own pveproxy.
+     */
+    private static List<Failure> unexpected(List<Failure> failures, TargetPlan plan) {
+        boolean newCertificate =
+                plan.files().stream().anyMatch(file -> file.path().endsWith("-ssl.pem"));
+        return failures.stream()
+                .filter(failure ->
+                        !(newCertificate && failure.why().matches("HTTP/1.1 596 .*certificate verify failed.*")))
+                .toList();
     }
 
     private static boolean mayRecover(Failure failure, long settled) {

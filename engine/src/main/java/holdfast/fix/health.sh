@@ -25,6 +25,7 @@ discover() {
     if command -v ceph >/dev/null && grep -qs '^[[:space:]]*mon[ _]host' /etc/pve/ceph.conf; then echo '@ceph'; fi
     translates "$(nat_rules)" || return 0
     echo '@nat'
+    [ -n "$(default_route via)" ] || return 0
     # Containers whose bridge is routed by this node. With its firewall on, a guest is connected through a bridge of its own.
     for link in /sys/class/net/veth[0-9]*i[0-9]*; do
         link=${link##*/}

@@ -54,7 +54,7 @@ final class FirewallInUseRealTest {
             RealFix fix = new RealFix(cluster, directory);
             cluster.onEveryNode(node -> node.sh(AS_SHIPPED));
             ceph.startCephMonitor();
-            nat.sh(NAT_GUEST);
+            nat.sh(NAT_GUEST + "ip route replace default via " + cluster.controller());
             ssh.sshd("ports.conf", "Port 22\nPort 4185\n");
 
             assertThat(fix.fix("ops", "", "--yes", "--checks", CHECK).out())

@@ -12,6 +12,7 @@ import holdfast.journal.JournalException;
 import holdfast.lab.embedded.PracticeCluster;
 import holdfast.lab.embedded.PracticeNode;
 import java.io.IOException;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The health check before and after a guarded change. */
@@ -43,6 +44,22 @@ final class HealthCheckTest extends OwnState {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/proxy.while", ROOT_LOGIN);
             assertRolledBack(cluster, "API proxying from pve1 to pve2 does not work any more: HTTP/1.1 595");
+        }
+    }
+
+    @Test
+    void certificateThatOtherMembersHaveNotLoadedYetIsNotRolledBack() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+            String expiring = cluster.certificate("pve1", Duration.ofDays(2));
+            cluster.node(1)
+                    .file("/etc/pve/local/pve-ssl.pem", expiring)
+                    .file("/state/served.pem", expiring)
+                    .file("/state/proxy.cached", expiring);
+
+            Invocation fixed = fix(cluster, "-l", "pve1", "--checks", "sshd.root-login,certificate.expiry");
+
+            assertThat(fixed.code()).as(fixed.out()).isZero();
+            assertThat(cluster.node(1).read("/state/served.pem")).isNotEqualTo(expiring);
         }
     }
 

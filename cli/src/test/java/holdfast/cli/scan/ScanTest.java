@@ -74,7 +74,7 @@ final class ScanTest {
             Invocation run = report(cluster);
             assertThat(run.with("fail")).isEmpty();
             assertThat(run.with("unknown")).isEmpty();
-            assertThat(run.with("pass")).hasSize(3 * 19 + 42);
+            assertThat(run.with("pass")).hasSize(3 * 20 + 42);
             // Whatever is refused comes three seconds later, here as on a genuine node.
             assertThat(run.out()).contains("pveproxy answers on port 8006 over TLS (200 OK)");
             assertThat(run.code()).isZero();
@@ -114,6 +114,7 @@ final class ScanTest {
                             "pve1 access.token-sources",
                             "pve1 access.webauthn",
                             "pve1 backup.encryption",
+                            "pve1 backup.script",
                             "pve1 certificate.renewal",
                             "pve1 cluster.config",
                             "pve1 cluster.encryption",
