@@ -77,7 +77,8 @@ public record TargetPlan(
             return QuorumGuard.Stake.NOTHING;
         }
         boolean reloads = leftBy.isEmpty()
-                && commands.isEmpty()
+                // The commands of the fail2ban fix take the place of a reload, and it bans no member.
+                && commands.stream().allMatch(command -> command.command().contains("fail2ban"))
                 && rescues.isEmpty()
                 && files.stream().noneMatch(file -> file.path().startsWith("/etc/pve/"));
         return reloads ? QuorumGuard.Stake.SERVICE : QuorumGuard.Stake.MEMBER;

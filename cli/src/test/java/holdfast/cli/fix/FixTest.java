@@ -104,6 +104,19 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    void fail2banIsSetUpOnAClusterOfTwoWithoutIgnoringQuorum() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+            cluster.nodes()
+                    .forEach(node -> node.file("/etc/fail2ban/jail.conf", "")
+                            .file("/etc/fail2ban/jail.d/holdfast.conf", "# Written by holdfast\n"));
+
+            Invocation fixed = fix(cluster, "--checks", "host.brute-force");
+
+            assertThat(fixed.code()).as(fixed.out()).isZero();
+        }
+    }
+
+    @Test
     void renewalTimerStaysEnabledWhenNoCertificateWasOrdered() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1)
