@@ -45,9 +45,11 @@ final class Health {
     /** How long a service that was just reloaded may keep failing. */
     private static final Duration SETTLE = Duration.ofSeconds(10);
 
-    /** The last pattern is an sshd that drops connections because of MaxStartups. */
-    private static final Pattern TIMEOUT =
-            Pattern.compile("(?i)timed out|timeout|kex_exchange_identification|connection (closed|reset) by");
+    private static final Pattern TIMEOUT = Pattern.compile("(?i)timed out|timeout");
+
+    /** An sshd does this for a moment because of MaxStartups, or always because of hosts.deny or pam_access. */
+    private static final Pattern DROPPED =
+            Pattern.compile("(?i)kex_exchange_identification|connection (closed|reset) by");
 
     /** Never retried: sshd and fail2ban count failed logins. */
     private static final Pattern DENIED = Pattern.compile("(?i)permission denied|host key");
@@ -64,7 +66,11 @@ final class Health {
     record Baseline(Target node, List<HealthItem> working) {}
 
     /** An item that does not work. */
-    record Failure(HealthItem item, boolean timedOut, String why) {}
+    record Failure(HealthItem item, boolean timedOut, String why) {
+        boolean isTransient() {
+            return timedOut || DROPPED.matcher(why).find();
+        }
+    }
 
     /**
      * Finds out what works now. A timeout says nothing about that, so it is retried and then stops a fix. It does not stop an undo,
@@ -78,20 +84,26 @@ final class Health {
         TargetPlan plan = attempt.plan;
         List<Tested> all = SideBySide.map(PARALLEL, plan.verifiedOn(), member -> {
             Target node = member.target();
-            try {
-                if (node.name().equals(attempt.target.name())) {
-                    return baseline(node, session, plan.peers(), plan);
+            for (int tries = 1; ; tries++) {
+                try {
+                    if (tries == 1 && node.name().equals(attempt.target.name())) {
+                        return baseline(node, session, plan.peers(), plan);
+                    }
+                    try (RootSession own = logins.open(node, System.nanoTime())) {
+                        return baseline(node, own, peers(own), plan);
+                    }
+                } catch (NodeException e) {
+                    // A rejected login is not repeated: sshd and fail2ban count it.
+                    if (tries == ATTEMPTS_BEFORE || plan.isUndo() || e.phase() == Phase.AUTHENTICATE) {
+                        return unreachable(node, e);
+                    }
+                    Thread.sleep(PAUSE.toMillis());
                 }
-                try (RootSession own = logins.open(node, System.nanoTime())) {
-                    return baseline(node, own, peers(own), plan);
-                }
-            } catch (NodeException e) {
-                return unreachable(node, e);
             }
         });
         for (Tested tested : all) {
             for (Failure failure : tested.failures()) {
-                if (failure.timedOut() && !plan.checks().isEmpty()) {
+                if (failure.timedOut() && !plan.isUndo()) {
                     throw new Setback(
                             true,
                             "%s could not be tested before the change (%s), so damage to it would go unnoticed; check the load and the network of the nodes, then try again"
@@ -128,14 +140,16 @@ final class Health {
             throws NodeException, InterruptedException {
         List<HealthItem> items = new ArrayList<>(HealthItem.all(
                 node.name(), peers, run(session, "discover"), plan.verifiedOn().size() == 1));
+        if (plan.isUndo()) {
+            // The root login drop-in of earlier versions denies this, and an undo may restore it.
+            items.remove(HealthItem.loginToItself(peers));
+        }
         List<Failure> failures = new ArrayList<>();
         List<HealthItem> pending = items;
         for (int attempt = 1; !pending.isEmpty(); attempt++) {
             List<HealthItem> again = new ArrayList<>();
             for (Failure failure : test(node, session, pending)) {
-                if (failure.timedOut()
-                        && attempt < ATTEMPTS_BEFORE
-                        && !plan.checks().isEmpty()) {
+                if (failure.isTransient() && attempt < ATTEMPTS_BEFORE && !plan.isUndo()) {
                     again.add(failure.item());
                 } else {
                     failures.add(failure);

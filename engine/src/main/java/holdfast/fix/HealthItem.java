@@ -93,13 +93,24 @@ record HealthItem(String what, List<String> call) {
                                     peer.name(),
                                     peer.address()));
         }
-        items.add(of("root's login from %s to itself".formatted(self), "test_ssh", self, own));
+        if (!peers.others().isEmpty()) {
+            items.add(loginToItself(peers));
+        }
         for (Peers.Peer peer : peers.others()) {
             items.add(proxy(self, own, peer.name()));
             if (bothWays) {
                 items.add(proxy(peer.name(), peer.address(), self));
             }
         }
+    }
+
+    /** {@code pvecm qdevice setup} logs in to every member, also to the one that it runs on. */
+    static HealthItem loginToItself(Peers peers) {
+        return of(
+                "root's login from %s to itself".formatted(peers.name()),
+                "test_ssh",
+                peers.name(),
+                peers.address().orElse(""));
     }
 
     private static HealthItem proxy(String from, String address, String to) {

@@ -195,7 +195,7 @@ public final class Planner {
                         proposal.finding(),
                         steps.part(local, localNeeds)
                                 .noting(
-                                        "%s is verified later, together with the change of the cluster's shared files",
+                                        "%s also needs the change of the cluster's shared files, and is verified with it; if that is refused, the check still fails",
                                         proposal.finding().check()),
                         true),
                 new Proposal(proposal.seen(), proposal.finding(), steps.part(shared, steps.needs())));
@@ -574,7 +574,8 @@ public final class Planner {
                 List.copyOf(reloads),
                 List.copyOf(rescues),
                 List.copyOf(notes),
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     private PlannedCheck planned(Proposal proposal) {

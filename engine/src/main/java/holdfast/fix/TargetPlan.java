@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param notes what the operator should know
  * @param leftBy the run that was cut off here and left its own rollback on the node, which is all that is to be run;
  *     empty for an ordinary plan
+ * @param isUndo whether it undoes an earlier run
  */
 public record TargetPlan(
         String target,
@@ -40,7 +41,8 @@ public record TargetPlan(
         List<Change.Reload> reloads,
         List<Change.Rescue> rescues,
         List<String> notes,
-        Optional<String> leftBy) {
+        Optional<String> leftBy,
+        boolean isUndo) {
 
     public TargetPlan {
         verifiedOn = List.copyOf(verifiedOn);

@@ -210,7 +210,8 @@ public final class Undoer {
                                     .toList(),
                     List.of(),
                     notes,
-                    left ? Optional.of(kept) : Optional.empty()));
+                    left ? Optional.of(kept) : Optional.empty(),
+                    true));
         }
     }
 

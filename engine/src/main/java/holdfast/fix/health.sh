@@ -10,7 +10,8 @@ nat_rules() {
     done
     if [ -d /sys/module/nf_tables ] && command -v nft >/dev/null; then nft -t list ruleset; fi
 }
-translates() { printf '%s\n' "$1" | grep -Eq -e '-j (MASQUERADE|SNAT)|(^|[[:space:]])(masquerade|snat)([[:space:]]|$)'; }
+# A rule for marked packets belongs to a VPN such as Tailscale.
+translates() { printf '%s\n' "$1" | grep -v ' mark ' | grep -Eq -e '-j (MASQUERADE|SNAT)|(^|[[:space:]])(masquerade|snat)([[:space:]]|$)'; }
 default_route() { ip -o -4 route show default | sed -n "s/.* $1 \([^ ]*\).*/\1/p" | head -n 1; }
 bridge_of() { readlink "/sys/class/net/$1/master" | sed 's,.*/,,'; }
 
@@ -55,7 +56,7 @@ test_ssh_both_ways() { # NAME ADDRESS OWN-NAME OWN-ADDRESS
 peer_ssh $3 $4 true"
 }
 
-# A short-lived API ticket. It is sent only to members, and only to one that presents its own certificate.
+# An ordinary API ticket, valid for two hours. It is sent only to members, and only to one that presents its own certificate.
 make_ticket() {
     ticket=$(timeout 20 perl -MPVE::AccessControl -MPVE::Cluster -e 'PVE::Cluster::cfs_update(); print PVE::AccessControl::assemble_ticket(q(root@pam))' 2>"$work/.ticket")
     ticket_status=$?

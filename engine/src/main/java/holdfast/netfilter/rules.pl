@@ -68,7 +68,8 @@ bounded("vlans", output("bridge", "-j", "-compressvlans", "vlan", "show")) if $l
 my (%named, %found);
 sub notice {
     my ($rules) = @_;
-    $found{nat} = 1 if $rules =~ /-j (?:MASQUERADE|SNAT)\b|"(?:masquerade|snat)": /;
+    # A rule for marked packets belongs to a VPN such as Tailscale.
+    $found{nat} = 1 if $rules =~ /^-A (?!.* -m mark ).*-j (?:MASQUERADE|SNAT)\b|"(?:masquerade|snat)": /m;
     $found{zone} = 1 if $rules =~ /^-A \S+ .*-i fwbr\+ .*-j CT .*--zone|"fwbr\*"(?:(?!"rule").)*"key": "zone"/m;
 }
 sub rules {
@@ -155,6 +156,10 @@ if (!$found{filtering}) {
     }
     bounded("clients", $status ? $text : join("", sort keys %clients), $status);
     if (opendir(my $all, "/sys/class/net")) { $found{fwbr} = 1 if grep { /^fwbr/ } readdir $all }
+    # Raw sockets have their IP protocol in the place of a port.
+    my $raw = join "", map { slurp("/proc/net/$_") // "" } "raw", "raw6";
+    $found{ospf} = 1 if $raw =~ /^\s*\d+: \w+:0059 /m;
+    $found{vrrp} = 1 if $raw =~ /^\s*\d+: \w+:0070 /m;
     section("forwarding", join " ", sort keys %found);
     # The kernel settings that pve-firewall writes (Firewall.pm: enable_bridge_firewall, update_nf_conntrack_*).
     section("settings", join "", map { (slurp("/proc/sys/net/$_") // "") =~ /^(\d+)$/ ? "$_ $1\n" : () }

@@ -58,7 +58,7 @@ public final class CephPoll {
             return answered.lost().isEmpty() || answered.cluster().loads().isEmpty()
                     ? answered
                     : answered.with(
-                            CephLoss.unknown("the members", "none of them told whether it runs Ceph's daemons"));
+                            CephLoss.unknown("the members", "none of them reported whether it runs Ceph's daemons"));
         }
         // Of a member that did not tell, Ceph's own list does.
         boolean losesDaemons = answered.lost().stream()

@@ -31,6 +31,9 @@ final class HealthItemTest {
                         "test_proxy pve1 192.0.2.1:8006 pve3",
                         "test_writable");
         assertThat(calls(Peers.NONE, "")).containsExactly("test_writable");
+        // Root's login stays allowed for members only where there are others.
+        assertThat(calls(new Peers("pve1", PEERS.address(), List.of()), ""))
+                .containsExactly("test_quorum", "test_writable");
     }
 
     @Test

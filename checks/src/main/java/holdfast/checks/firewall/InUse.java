@@ -6,6 +6,7 @@ import holdfast.text.Cidr;
 import holdfast.text.Clean;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** What is in use on a node and would stop with the firewall. Each is allowed by a new rule, or is a reason to refuse. */
@@ -76,12 +77,22 @@ record InUse(Callers callers, Reach reach) {
             }
         }
         for (Listener listener : callers.around().listeners()) {
-            String name = ESSENTIAL_UDP.get(listener.port());
-            if (name != null && listener.protocol().equals("udp") && !reach.thoughtOf("udp", listener.port())) {
+            // On a node with NAT, a DNS server is there for the guests.
+            String name = listener.port() == 53 && traffic.nat() ? "DNS" : ESSENTIAL_UDP.get(listener.port());
+            if (name != null && listener.protocol().equals("udp") && !reach.opensUdp(listener.port())) {
                 throw new Refusal(
                         "%s listens on udp %d, and the firewall would block it".formatted(name, listener.port()),
                         "allow its peers in [RULES] of cluster.fw: IN ACCEPT -source NETWORK -p udp -dport "
                                 + listener.port());
+            }
+        }
+        for (String protocol : traffic.protocols()) {
+            int number = protocol.equals("ospf") ? 89 : 112;
+            if (!reach.opensProtocol(protocol, number)) {
+                throw new Refusal(
+                        "a daemon uses %s, and the firewall would block it"
+                                .formatted(protocol.toUpperCase(Locale.ROOT)),
+                        "allow its peers in [RULES] of cluster.fw: IN ACCEPT -source NETWORK -p " + number);
             }
         }
         if (endangersNat(traffic) && traffic.firewallBridges()) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -107,13 +108,36 @@ record Reach(
 
     /** Whether a rule lets anybody at all to this port: such a service was thought of. */
     boolean thoughtOf(String protocol, int port) {
+        return anyRule(rule -> accepts(rule, protocol, port));
+    }
+
+    /** Whether a rule is meant for this UDP port. One that only names a source says nothing about the service's peers. */
+    boolean opensUdp(int port) {
+        return anyRule(rule -> accepts(rule, "udp", port)
+                && (rule.macro().isPresent()
+                        || rule.parameter("dport").isPresent()
+                        || rule.parameter("source").isEmpty()));
+    }
+
+    /** Whether a rule accepts an IP protocol by its name, its number or the macro of that name. */
+    boolean opensProtocol(String name, int number) {
+        return anyRule(rule -> rule.type().equals("in")
+                && rule.action().equals("ACCEPT")
+                && !rule.broken()
+                && rule.macro()
+                        .or(() -> rule.parameter("proto"))
+                        .filter(named -> named.equalsIgnoreCase(name) || named.equals(Integer.toString(number)))
+                        .isPresent());
+    }
+
+    private boolean anyRule(Predicate<Rule> wanted) {
         return policy == InputPolicy.ACCEPT
                 || Stream.of(host.rules(), cluster.rules())
                         .flatMap(List::stream)
                         .anyMatch(rule -> rule.type().equals("group")
                                 ? cluster.groups().getOrDefault(rule.action(), List.of()).stream()
-                                        .anyMatch(inner -> accepts(inner, protocol, port))
-                                : accepts(rule, protocol, port));
+                                        .anyMatch(wanted)
+                                : wanted.test(rule));
     }
 
     private static boolean accepts(Rule rule, String protocol, int port) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What a node whose firewall does not filter yet is doing on the network. Empty where the firewall filters already.
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  * @param nat whether a MASQUERADE or SNAT rule is loaded
  * @param conntrackZone whether the guests' firewall bridges have a conntrack zone of their own
  * @param firewallBridges whether a running guest is connected through a firewall bridge
+ * @param protocols the routing protocols that a daemon has a raw socket for: {@code ospf}, {@code vrrp}
  * @param settings kernel settings by their path below {@code /proc/sys/net}
  */
 record Traffic(
@@ -24,6 +26,7 @@ record Traffic(
         boolean nat,
         boolean conntrackZone,
         boolean firewallBridges,
+        List<String> protocols,
         SortedMap<String, String> settings) {
 
     /** @param port the node's port that it is connected to */
@@ -35,7 +38,7 @@ record Traffic(
 
     static Reading<Traffic> parse(Sections sections) {
         if (sections.section("clients").isEmpty()) {
-            return Reading.known(new Traffic(List.of(), false, false, false, new TreeMap<>()));
+            return Reading.known(new Traffic(List.of(), false, false, false, List.of(), new TreeMap<>()));
         }
         return sections.text("clients")
                 .then(clients -> sections.text("forwarding")
@@ -49,6 +52,9 @@ record Traffic(
                                     found.contains("nat"),
                                     found.contains("zone"),
                                     found.contains("fwbr"),
+                                    Stream.of("ospf", "vrrp")
+                                            .filter(found::contains)
+                                            .toList(),
                                     values));
                         })));
     }

@@ -905,7 +905,24 @@ final class EnabledTest {
     void tunnelWithoutARuleIsRefused() {
         off();
         around = around("", SSHD + "udp UNCONN 0 0 0.0.0.0:4789 0.0.0.0:*\n");
+        cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -source 203.0.113.5\n");
         node().refusesToMend("VXLAN listens on udp 4789");
+        cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -source 10.1.0.0/24 -p udp -dport 4789\n");
+        node().mendedBy(steps -> assertThat(steps.changes()).isNotEmpty());
+    }
+
+    @Test
+    void routingProtocolsAndDnsForNatGuestsNeedARule() {
+        off();
+        String plain = around;
+        around = plain + traffic("", "ospf vrrp");
+        node().refusesToMend("a daemon uses OSPF");
+        cluster = section("cluster.fw", "[RULES]\nIN OSPF(ACCEPT)\n");
+        node().refusesToMend("a daemon uses VRRP").advising("-p 112");
+        cluster = section("cluster.fw", "[RULES]\nIN OSPF(ACCEPT)\nIN ACCEPT -source 10.1.0.0/24 -p 112\n");
+        node().mendedBy(steps -> assertThat(steps.changes()).isNotEmpty());
+        around = around("", SSHD + "udp UNCONN 0 0 10.10.10.1:53 0.0.0.0:*\n") + traffic("", "nat zone");
+        node().refusesToMend("DNS listens on udp 53");
     }
 
     @Test

@@ -169,7 +169,8 @@ final class Fail2banRealTest {
                 List.of(new Change.Reload("systemctl restart fail2ban.service", "fail2ban reads its files")),
                 List.of(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                false);
         return new Plan(List.of(old), List.of(), List.of());
     }
 }

@@ -95,6 +95,18 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
+    void connectionThatIsAlwaysClosedIsRetriedAndThenLeftOut() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+            cluster.node(1).file("/state/ssh-192.0.2.12", "Connection closed by 192.0.2.12 port 22\n");
+
+            Invocation fixed = fixRootLogin(cluster);
+
+            assertThat(fixed.code()).as(fixed.out()).isZero();
+            assertThat(fixed.err()).contains("not verified");
+        }
+    }
+
+    @Test
     void timeoutDoesNotStopAnUndo() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             String fixed = journal(fixRootLogin(cluster)).id();
