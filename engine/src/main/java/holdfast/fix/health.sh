@@ -46,7 +46,7 @@ test_quorum() {
     printf '%s\n' "$state" | grep -q '^Quorate: *Yes' || { echo 'corosync reports no quorum'; return 1; }
 }
 
-test_writable() { timeout -k 2 10 sh -c 'echo test >"$1" && rm "$1"' sh /etc/pve/local/.holdfast-health.tmp; }
+test_writable() { timeout -k 2 10 sh -c 'mkdir -p "$1" && rmdir "$1"' sh "/etc/pve/priv/holdfast-health-$(uname -n)"; }
 
 test_ssh() { peer_ssh "$1" "$2" true; } # NAME ADDRESS
 

@@ -285,9 +285,11 @@ public final class RootSession implements AutoCloseable {
                 .filter(line -> !line.isBlank())
                 .findFirst()
                 .orElse("");
-        String advice = said.contains("password has expired") || said.contains("Password change required")
-                ? "the password of %s has expired: change it, or reset its age with chage"
-                : "check for a forced command (command= in authorized_keys, ForceCommand in sshd_config), and the login shell of %s and its start-up files";
+        String advice = execution.ended() != null
+                ? "try again, and if it happens again, check the login shell of %s and its start-up files"
+                : said.contains("password has expired") || said.contains("Password change required")
+                        ? "the password of %s has expired: change it, or reset its age with chage"
+                        : "check for a forced command (command= in authorized_keys, ForceCommand in sshd_config), and the login shell of %s and its start-up files";
         return new NodeException(
                 Phase.PROBE,
                 "the script did not start on %s (%s%s): %s",

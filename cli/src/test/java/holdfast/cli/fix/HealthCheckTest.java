@@ -59,6 +59,7 @@ final class HealthCheckTest extends OwnState {
             Invocation fixed = fix(cluster, "-l", "pve1", "--checks", "sshd.root-login,certificate.expiry");
 
             assertThat(fixed.code()).as(fixed.out()).isZero();
+            assertThat(fixed.err()).doesNotContain("not verified");
             assertThat(cluster.node(1).read("/state/served.pem")).isNotEqualTo(expiring);
         }
     }

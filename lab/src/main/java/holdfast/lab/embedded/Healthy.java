@@ -157,6 +157,12 @@ final class Healthy {
         if (size == 1) {
             node.file("/etc/pve/.members", "{\n\"nodename\": \"" + name + "\",\n\"version\": 0\n}\n");
         }
+        for (int other = 1; other <= size; other++) {
+            if (other != number) {
+                // Only read to be pinned, which the stand-in of openssl does not check.
+                node.file("/etc/pve/nodes/%s/pve-ssl.pem".formatted(group.node(other)), certificate);
+            }
+        }
         share(node, group, started.getEpochSecond());
         HealthyAccess.files(started).forEach(node::file);
     }
