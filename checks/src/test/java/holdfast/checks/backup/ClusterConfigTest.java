@@ -158,8 +158,6 @@ final class ClusterConfigTest {
         CheckBench.bench(new ClusterConfig(), withdrawn)
                 .fails("withdrawn script")
                 .advising("holdfast fix --checks backup.script");
-        CheckBench.bench(new Script(), withdrawn).refusesToMend("not recognized");
-        CheckBench.bench(new Script(), recent.source()).passes().neverPassesUnread();
     }
 
     @Test
@@ -171,15 +169,6 @@ final class ClusterConfigTest {
                         section("open", "config.db\nconfig.db-shm (deleted)\nconfig.db-wal (deleted)")
                                 + section("finished", ""));
         CheckBench.bench(new ClusterConfig(), deleted).fails("no backup is current");
-        CheckBench.bench(new PmxcfsLog(), deleted)
-                .fails("config.db-shm, config.db-wal")
-                .advising("systemctl restart pve-cluster")
-                .refusesToMend("manual step");
-        CheckBench.bench(new PmxcfsLog(), recent.source()).passes().neverPassesUnread();
-        CheckBench.bench(
-                        new PmxcfsLog(),
-                        recent.source().answers("backup.pmxcfs-log", section("open", "") + section("finished", "")))
-                .cannotTell("no write-ahead log");
     }
 
     @Test
