@@ -25,7 +25,7 @@ final class ScriptTest {
     void withdrawnScriptIsReplacedWithItsOwnSettings() {
         node(section("script", "withdrawn=yes\nto=/mnt/nas/pve\nkeep=3\nrecipients="))
                 .fails("damages pmxcfs")
-                .mendedBy(steps -> assertThat(steps.written().orElseThrow().model())
+                .mendedBy(steps -> assertThat(steps.written().getFirst().model())
                         .isInstanceOfSatisfying(DailyCopy.Script.class, script -> {
                             assertThat(script.target().text()).isEqualTo("/mnt/nas/pve");
                             assertThat(script.keep()).isEqualTo(3);
