@@ -103,7 +103,9 @@ test_guest() { # INTERFACE
     if [ ! -f "$namespace" ]; then
         namespace=/proc/$(lsns -n -t net -o NETNSID,PID | awk -v id="$peer" '$1 == id { print $2; exit }')/ns/net
     fi
-    nsenter --net="$namespace" ping -n -q -c 1 -w 4 "$(default_route via)" >/dev/null || { echo 'the gateway does not reply to ping'; return 1; }
+    nsenter --net="$namespace" ping -n -q -c 1 -w 4 "$(default_route via)" >/dev/null 2>"$work/.$1" && return
+    grep . "$work/.$1" || echo 'the gateway does not reply to ping'
+    return 1
 }
 
 # ------------------------------------------------------------------ all of them at the same time

@@ -2,6 +2,7 @@ package holdfast.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.testkit.Transcripts;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,18 @@ final class HealthItemTest {
                         "controller 22 4185",
                         "test_nat",
                         "test_guest veth200i0");
+    }
+
+    @Test
+    void genuineMemberWithCephIsTestedOnceForEachDaemon() {
+        Peers peers = new Peers("pve1", Optional.of("10.90.0.11"), List.of(new Peers.Peer("pve2", "10.90.0.12")));
+
+        assertThat(calls(peers, Transcripts.read("ceph-pve9/health-discover.stdout")))
+                .endsWith(
+                        "test_writable",
+                        "test_ceph",
+                        "test_tcp pve2 10.90.0.12 10.90.0.11 3300",
+                        "test_tcp pve2 10.90.0.12 10.90.0.11 6803");
     }
 
     @Test

@@ -33,9 +33,10 @@ final class FirewallInUseRealTest {
             set -e
             echo 1 >/proc/sys/net/ipv4/ip_forward
             ip addr add 10.10.10.1/24 dev vmbr1
-            iptables-legacy -t nat -A POSTROUTING -s 10.10.10.0/24 ! -o vmbr1 -j MASQUERADE
+            iptables-legacy -t nat -A POSTROUTING -s 10.10.10.0/24 -o eth0 -j MASQUERADE
             ip netns add guest
             ip link add fwbr200i0 type bridge
+            echo 1 >/proc/sys/net/ipv4/conf/fwbr200i0/arp_ignore
             ip link add veth200i0 master fwbr200i0 type veth peer name eth0 netns guest
             ip link add fwln200i0 master fwbr200i0 type veth peer name fwpr200p0
             ip link set fwpr200p0 master vmbr1
@@ -54,7 +55,7 @@ final class FirewallInUseRealTest {
             RealFix fix = new RealFix(cluster, directory);
             cluster.onEveryNode(node -> node.sh(AS_SHIPPED));
             ceph.startCephMonitor();
-            nat.sh(NAT_GUEST + "ip route replace default via " + cluster.controller());
+            nat.sh(NAT_GUEST);
             ssh.sshd("ports.conf", "Port 22\nPort 4185\n");
 
             assertThat(fix.fix("ops", "", "--yes", "--checks", CHECK).out())

@@ -67,7 +67,7 @@ class RealNodesTest {
         Invocation run = scan("ops");
         assertThat(run.with("fail")).as(run.out()).isEmpty();
         assertThat(run.with("unknown")).as(run.out()).isEmpty();
-        assertThat(run.with("pass")).hasSize(3 * 18 + 42);
+        assertThat(run.with("pass")).hasSize(3 * 19 + 42);
         assertThat(run.code()).isZero();
     }
 

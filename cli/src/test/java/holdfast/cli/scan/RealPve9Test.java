@@ -66,7 +66,7 @@ class RealPve9Test {
                             "pve1 sshd.root-login");
             assertThat(run.with("skip"))
                     .filteredOn(finding -> !finding.startsWith("pve1 access."))
-                    .hasSize(16)
+                    .hasSize(17)
                     .allMatch(
                             finding -> finding.matches(
                                     "pve1 (cluster[.].*|backup.(encryption|guests|script)|ha.fencing|certificate.renewal|time.skew|sshd.break-glass|network.guest-separation)"));

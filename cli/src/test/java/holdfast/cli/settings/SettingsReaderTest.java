@@ -163,7 +163,7 @@ final class SettingsReaderTest {
                 "inventroy: x | :1:1: there is no setting \"inventroy\"; did you mean \"inventory\"?",
                 "forks: many | :1:8: forks takes 1 to 1000, not \"many\"",
                 "forks: 0 | :1:8: forks takes 1 to 1000, not \"0\"",
-                "forks: '20' | :1:8: forks takes 1 to 1000, not \"20\"",
+                "forks: '2000' | :1:8: forks takes 1 to 1000, not \"2000\"",
                 "inventory: | :1:1",
                 "inventory: {a: b} | not a map",
                 "[a, b] | settings are written as \"inventory: fleet.yml\", a line each, and this is a list",
