@@ -2,7 +2,6 @@ import holdfast.lab.embedded.Authority;
 import holdfast.lab.embedded.Input;
 import holdfast.lab.embedded.PracticeCluster;
 import holdfast.lab.embedded.PracticeNode;
-import holdfast.text.Digests;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -100,7 +99,7 @@ public final class FarNodes {
             for (Node node : nodes.values()) {
                 Path file = directory.resolve("answers").resolve(node.address());
                 Files.createDirectories(file.getParent());
-                Files.write(file, text("NONCE", node.answers(), ""));
+                Files.write(file, text("NONCE", node.answers()));
                 Files.writeString(Path.of(file + ".sleep"), "%.3f\n".formatted(node.millis() / 1e3));
             }
         }
@@ -229,21 +228,12 @@ public final class FarNodes {
         return printed.entrySet().stream().map(one -> "%8d  %s".formatted(one.getValue().size(), one.getKey())).toList();
     }
 
-    /** @param digests the beginning of a script, with what the client holds */
-    private static byte[] text(String nonce, Map<String, byte[]> answers, String digests) throws IOException {
+    private static byte[] text(String nonce, Map<String, byte[]> answers) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringBuilder head = new StringBuilder("\n%s index\n".formatted(nonce));
         answers.forEach((file, bytes) -> head.append(bytes.length).append(' ').append(file).append('\n'));
-        List<byte[]> sent = new ArrayList<>();
-        answers.forEach((file, bytes) -> {
-            if (digests.contains("  " + file + "\n") && digests.contains(Digests.sha256(bytes) + "  " + file + "\n")) {
-                head.append("same ").append(file).append('\n');
-            } else {
-                sent.add(bytes);
-            }
-        });
         out.write(head.append(nonce).append(" data\n").toString().getBytes(StandardCharsets.ISO_8859_1));
-        for (byte[] bytes : sent) {
+        for (byte[] bytes : answers.values()) {
             out.write(bytes);
         }
         out.write("\n%s end\n".formatted(nonce).getBytes(StandardCharsets.ISO_8859_1));
@@ -320,7 +310,7 @@ public final class FarNodes {
                         return;
                     }
                     say("\n%s hello 0 %s\n".formatted(word, clock).getBytes(StandardCharsets.US_ASCII), false);
-                    byte[] text = text(word, asked(node.answers(), input), input.substring(0, Math.max(0, input.indexOf("BLOCKS="))));
+                    byte[] text = text(word, asked(node.answers(), input));
                     later.schedule(() -> Thread.ofVirtual().start(() -> say(text, true)), node.millis(), TimeUnit.MILLISECONDS);
                 } catch (IOException e) {
                     exit.onExit(1);

@@ -21,7 +21,7 @@ public final class ScanProfile {
     private static final List<Part> PARTS = List.of(
             new Part("the history", "holdfast\\.store\\."),
             new Part("understanding answers", "holdfast\\.probe\\.Probe\\$\\w+\\.read"),
-            new Part("packing answers, and their digests", "holdfast\\.(session\\.(Packed|Earlier)Answers|run\\.Spool)"),
+            new Part("packing answers", "holdfast\\.(session\\.PackedAnswers|run\\.Spool)"),
             new Part("judging, and findings", "holdfast\\.run\\.Assessor"),
             new Part("the report", "holdfast\\.report\\."),
             new Part("SSH: key exchange and signatures", "org\\.bouncycastle\\.|.*\\.(curve25519|kex)\\."),

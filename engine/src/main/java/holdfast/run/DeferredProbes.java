@@ -44,7 +44,7 @@ final class DeferredProbes {
         try {
             ClusterLimit.Permit permit = limit.acquire();
             try (permit) {
-                return first.followedBy(node.collect(deferred));
+                return first.with(node.collect(deferred).answers());
             }
         } catch (NodeException e) {
             Map<String, Reading<Output>> lost = new HashMap<>();

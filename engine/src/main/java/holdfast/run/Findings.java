@@ -16,16 +16,11 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Makes findings of verdicts: cleaned, waived, and with where their answers came from. Nodes that say the same share one. */
 final class Findings {
@@ -42,7 +37,7 @@ final class Findings {
     private final Map<Said, Finding> plain = new ConcurrentHashMap<>();
 
     /** All that a finding is made of, where it is no failure. */
-    private record Said(Check<?> check, Verdict verdict, String asOf, List<String> asBefore) {}
+    private record Said(Check<?> check, Verdict verdict, String asOf) {}
 
     /** @param isForFix whether they keep their remedies */
     Findings(Templates templates, Clock time, boolean isForFix, Interner interner) {
@@ -57,7 +52,7 @@ final class Findings {
      * @param judged whose answers the verdict rests on
      */
     Finding of(Check<?> check, Verdict verdict, Predicate<Waiver> meant, Policy policy, List<Visited> judged) {
-        Said said = new Said(check, verdict, asOf(check, judged), asBefore(check, judged));
+        Said said = new Said(check, verdict, asOf(check, judged));
         return switch (verdict) {
             case Verdict.Pass pass -> plain(said, Finding.Status.PASS);
             case Verdict.NotApplicable skipped -> plain(said, Finding.Status.SKIP);
@@ -83,11 +78,9 @@ final class Findings {
                 message(said),
                 interner.intern(Clean.line(fail.expected(), 400)),
                 Clean.line(fail.actual(), 400),
-                Stream.concat(
-                                fail.evidence().stream()
-                                        .limit(EVIDENCE)
-                                        .map(line -> interner.intern(Clean.line(line, 400))),
-                                said.asBefore().stream())
+                fail.evidence().stream()
+                        .limit(EVIDENCE)
+                        .map(line -> interner.intern(Clean.line(line, 400)))
                         .toList(),
                 fail.advice().stream().map(Clean::block).map(interner::intern).toList(),
                 Finding.RenderedFile.of(fail.snippets().stream()
@@ -115,7 +108,7 @@ final class Findings {
                 message(said),
                 "",
                 "",
-                said.asBefore(),
+                List.of(),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
@@ -144,34 +137,6 @@ final class Findings {
             }
         }
         return oldest.equals(Instant.MAX) ? "" : " (as of " + AS_OF.format(oldest.atOffset(ZoneOffset.UTC)) + " UTC)";
-    }
-
-    /** The line of evidence that tells which of its answers were confirmed and not sent; none where all were sent. */
-    private List<String> asBefore(Check<?> check, List<Visited> judged) {
-        Map<String, Integer> confirmed = new LinkedHashMap<>();
-        Set<String> sent = new LinkedHashSet<>();
-        Set<String> standing = new LinkedHashSet<>();
-        for (Visited node : judged) {
-            for (String name : node.questions.names(check)) {
-                if (node.asBefore.contains(name)) {
-                    confirmed.merge(name, 1, Integer::sum);
-                } else {
-                    (node.asOf.containsKey(name) ? standing : sent).add(name);
-                }
-            }
-        }
-        if (confirmed.isEmpty()) {
-            return List.of();
-        }
-        StringJoiner line = new StringJoiner(", ", "read anew, and as before by digest: ", "");
-        confirmed.forEach((name, members) -> line.add(
-                members == judged.size() ? name : "%s (%d of %d members)".formatted(name, members, judged.size())));
-        sent.removeAll(confirmed.keySet());
-        return interner.intern(List.of(line + listed("fresh", sent) + listed("from earlier today", standing)));
-    }
-
-    private static String listed(String kind, Set<String> names) {
-        return names.isEmpty() ? "" : "; " + kind + ": " + String.join(", ", names);
     }
 
     /** The one that holds today, UTC; else the one that expired last. */

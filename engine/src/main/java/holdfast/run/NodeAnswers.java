@@ -1,13 +1,11 @@
 package holdfast.run;
 
 import holdfast.memory.KeptAnswer;
-import holdfast.memory.LastVisit;
 import holdfast.node.HostKey;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.node.Target;
 import holdfast.probe.ProbeCommand;
-import holdfast.session.EarlierAnswers;
 import holdfast.session.Readings;
 import holdfast.session.RootSession;
 import holdfast.session.Sessions;
@@ -25,15 +23,13 @@ import java.util.function.Consumer;
  * @param hostKey that the node has proved to hold; empty for this machine
  * @param asOf when the answers were given that an earlier visit took home, by the probe's name
  * @param kept what the next visits should know
- * @param earlier what the visits before had taken home
  */
 record NodeAnswers(
         Readings readings,
         String address,
         Optional<HostKey> hostKey,
         Map<String, Instant> asOf,
-        Map<String, KeptAnswer> kept,
-        EarlierAnswers earlier) {
+        Map<String, KeptAnswer> kept) {
 
     NodeAnswers {
         asOf = Map.copyOf(asOf);
@@ -58,14 +54,12 @@ record NodeAnswers(
         try (RootSession session = sessions.open(target, progress)) {
             progress.accept(Phase.PROBE);
             Optional<HostKey> hostKey = session.hostKey();
-            LastVisit last =
-                    hostKey.map(key -> past.ofMachine(machine(target, key))).orElse(LastVisit.NONE);
-            Revisit revisit = new Revisit(commands, last.kept(), sessions.time().instant());
-            EarlierAnswers earlier = new EarlierAnswers(last.packed());
-            Readings readings = revisit.complete(
-                    deferred.collect(due -> session.collect(due, earlier, scriptArrived), revisit.due()));
-            return new NodeAnswers(
-                    readings, session.address(), hostKey, revisit.asOf(), revisit.kept(readings), earlier);
+            Map<String, KeptAnswer> last =
+                    hostKey.map(key -> past.ofMachine(machine(target, key))).orElse(Map.of());
+            Revisit revisit = new Revisit(commands, last, sessions.time().instant());
+            Readings readings =
+                    revisit.complete(deferred.collect(due -> session.collect(due, scriptArrived), revisit.due()));
+            return new NodeAnswers(readings, session.address(), hostKey, revisit.asOf(), revisit.kept(readings));
         }
     }
 }

@@ -1,7 +1,8 @@
 package holdfast.run;
 
-import holdfast.memory.LastVisit;
+import holdfast.memory.KeptAnswer;
 import holdfast.memory.Memory;
+import java.util.Map;
 
 /** What earlier scans left for this one, and what it leaves for the next. Visits side by side use it at the same time. */
 public interface Past {
@@ -14,12 +15,12 @@ public interface Past {
         }
 
         @Override
-        public LastVisit ofMachine(String machine) {
-            return LastVisit.NONE;
+        public Map<String, KeptAnswer> ofMachine(String machine) {
+            return Map.of();
         }
 
         @Override
-        public void keep(String machine, LastVisit visit) {}
+        public void keep(String machine, Map<String, KeptAnswer> answers) {}
     };
 
     /**
@@ -30,8 +31,8 @@ public interface Past {
     Memory ofCluster(String cluster);
 
     /** What was kept of a machine. */
-    LastVisit ofMachine(String machine);
+    Map<String, KeptAnswer> ofMachine(String machine);
 
     /** Keeps what a machine has answered. */
-    void keep(String machine, LastVisit visit);
+    void keep(String machine, Map<String, KeptAnswer> answers);
 }

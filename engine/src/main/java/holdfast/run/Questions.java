@@ -72,11 +72,6 @@ final class Questions {
         return all;
     }
 
-    /** Whether a command of this name is among them. */
-    boolean asks(String name) {
-        return commands.containsKey(name);
-    }
-
     @SuppressWarnings("unchecked") // each stands under the check that made it
     <F> Probe<F> probe(Check<F> check) {
         return (Probe<F>) Objects.requireNonNull(probes.get(check));

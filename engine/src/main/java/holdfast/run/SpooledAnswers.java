@@ -1,14 +1,12 @@
 package holdfast.run;
 
 import holdfast.memory.KeptAnswer;
-import holdfast.memory.LastVisit;
 import holdfast.node.HostKey;
 import holdfast.node.Target;
 import holdfast.probe.ClockOffset;
 import holdfast.probe.LoginUsed;
 import holdfast.probe.Output;
 import holdfast.probe.Reading;
-import holdfast.session.EarlierAnswers;
 import holdfast.session.PackedAnswers;
 import holdfast.session.Readings;
 import java.io.IOException;
@@ -32,7 +30,7 @@ final class SpooledAnswers {
 
     SpooledAnswers(NodeAnswers answers, Spool spool, Interner interner) {
         Readings readings = answers.readings();
-        this.packed = spool.put(answers.earlier().updatedBy(readings));
+        this.packed = spool.put(PackedAnswers.pack(readings.answers()));
         this.clock = readings.clock();
         this.now = readings.now();
         this.login = interner.intern(readings.login());
@@ -42,10 +40,9 @@ final class SpooledAnswers {
         this.kept = interner.intern(Map.copyOf(questions));
     }
 
-    /** @param asked at this visit: answers of earlier ones are packed with them, and say nothing of now */
-    Reading<Readings> readings(Questions asked) {
+    Reading<Readings> readings() {
         try {
-            return Reading.known(new Readings(PackedAnswers.unpack(packed.read(), asked::asks), clock, now, login));
+            return Reading.known(new Readings(PackedAnswers.unpack(packed.read()), clock, now, login));
         } catch (IOException e) {
             return Reading.unknown("its answers could not be read back from a temporary file of this machine: %s", e);
         }
@@ -57,14 +54,13 @@ final class SpooledAnswers {
             return;
         }
         try {
-            byte[] all = packed.read();
             Map<String, KeptAnswer> answers = new HashMap<>();
-            PackedAnswers.unpack(all, kept::containsKey).forEach((name, answer) -> {
-                if (answer instanceof Reading.Known<Output>(var output)) {
+            PackedAnswers.unpack(packed.read()).forEach((name, answer) -> {
+                if (kept.containsKey(name) && answer instanceof Reading.Known<Output>(var output)) {
                     answers.put(name, new KeptAnswer(Objects.requireNonNull(kept.get(name)), now, output.stdout()));
                 }
             });
-            past.keep(NodeAnswers.machine(target, hostKey.get()), new LastVisit(answers, EarlierAnswers.fitting(all)));
+            past.keep(NodeAnswers.machine(target, hostKey.get()), answers);
         } catch (IOException e) {
             // The next visit goes on from the one before.
         }

@@ -27,8 +27,6 @@ final class Visited {
     final ClusterKey cluster;
     /** When the answers were given that were not asked for at this visit, by the probes' names. */
     final Map<String, Instant> asOf;
-    /** The probes whose output was not sent again. */
-    final Set<String> asBefore;
 
     private final String address;
     private final NodeResult.State state;
@@ -52,8 +50,6 @@ final class Visited {
                 : Optional.empty();
         this.address = said.map(NodeAnswers::address).orElse(assignment.target().host());
         this.asOf = said.map(NodeAnswers::asOf).orElse(Map.of());
-        this.asBefore =
-                interner.intern(said.map(all -> all.readings().asBefore()).orElse(Set.of()));
         this.answers = reading.answers().then(all -> Reading.known(new SpooledAnswers(all, spool, interner)));
     }
 
@@ -86,7 +82,7 @@ final class Visited {
 
     /** Its answers, unpacked anew, with what is remembered of its cluster. */
     Reading<Source> source(Memory memory) {
-        return answers.then(spooled -> spooled.readings(questions))
+        return answers.then(SpooledAnswers::readings)
                 .then(readings -> Reading.known(new RememberingSource(readings, memory)));
     }
 

@@ -25,9 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * @param nonce the random word that marks our lines among whatever else the node prints
  * @param commands the probes' commands, each name once
- * @param digests SHA-256 of the outputs that need not be sent again, by the probes' names
  */
-record CollectScript(String nonce, List<ProbeCommand> commands, Map<String, String> digests) {
+record CollectScript(String nonce, List<ProbeCommand> commands) {
 
     private static final String COLLECT = ScriptFile.beside(CollectScript.class, "collect.sh");
 
@@ -55,14 +54,13 @@ record CollectScript(String nonce, List<ProbeCommand> commands, Map<String, Stri
 
     CollectScript {
         commands = List.copyOf(commands);
-        digests = Map.copyOf(digests);
         if (commands.stream().map(ProbeCommand::name).distinct().count() != commands.size()) {
             throw new IllegalArgumentException("two probes share a name");
         }
     }
 
-    static CollectScript of(Collection<ProbeCommand> commands, Map<String, String> digests) {
-        return new CollectScript(RootSession.nonce(), List.copyOf(commands), digests);
+    static CollectScript of(Collection<ProbeCommand> commands) {
+        return new CollectScript(RootSession.nonce(), List.copyOf(commands));
     }
 
     /** The first bytes of our own output; the moment of their arrival dates the node's clock. */
@@ -96,10 +94,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands, Map<String, Stri
     }
 
     private String own() {
-        StringBuilder sums = new StringBuilder();
-        digests.forEach(
-                (name, digest) -> sums.append(digest).append("  ").append(name).append(".o\n"));
-        StringBuilder own = new StringBuilder("N=" + nonce + "\nDIGESTS=" + Shell.quote(sums.toString()) + "\n");
+        StringBuilder own = new StringBuilder("N=" + nonce + "\n");
         for (int i = 0; i < commands.size(); i++) {
             String before = commands.get(i).before();
             if (!before.isEmpty()) {

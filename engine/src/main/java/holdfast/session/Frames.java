@@ -7,11 +7,9 @@ import holdfast.probe.Reading;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -22,14 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param uid the user id that the script ran as; empty when its first line never came
  * @param clock the node's clock in seconds since 1970, as it was printed
  * @param answers the outputs by probe name
- * @param asBefore the probes whose output did not come, since it has the digest of the one that we hold
  * @param trouble why answers are missing, when they are
  */
 record Frames(
         Optional<Integer> uid,
         Optional<Double> clock,
         Map<String, Reading<Output>> answers,
-        Set<String> asBefore,
         @Nullable String trouble) {
 
     /** The statuses by which timeout(1) tells that it ended a command: TERM, and KILL after it. */
@@ -44,17 +40,15 @@ record Frames(
 
     Frames {
         answers = Map.copyOf(answers);
-        asBefore = Set.copyOf(asBefore);
     }
 
-    /** @param held the outputs whose digests the script has, by the probes' names */
-    static Frames parse(CollectScript script, byte[] bytes, Map<String, byte[]> held) {
+    static Frames parse(CollectScript script, byte[] bytes) {
         // One character per byte, so that positions in the text are positions in the data.
         String text = new String(bytes, ISO_8859_1);
         String nonce = script.nonce();
         int hello = text.indexOf(nonce + " hello ");
         if (hello < 0) {
-            return new Frames(Optional.empty(), Optional.empty(), Map.of(), Set.of(), "the script did not start");
+            return new Frames(Optional.empty(), Optional.empty(), Map.of(), "the script did not start");
         }
         String[] words = lineAt(text, hello).split(" ");
         Optional<Integer> uid = words.length > 2 && NUMBER.matcher(words[2]).matches()
@@ -70,58 +64,45 @@ record Frames(
                     uid,
                     clock,
                     Map.of(),
-                    Set.of(),
                     "no writable directory among /run, /dev/shm and /tmp: is the file system full?");
         }
         int data = index < 0 ? -1 : text.indexOf(nonce + " data\n", index);
         if (data < 0) {
-            return new Frames(uid, clock, Map.of(), Set.of(), "its output was cut off before the first answer");
+            return new Frames(uid, clock, Map.of(), "its output was cut off before the first answer");
         }
         Index listed = Index.parse(text.substring(index, data));
         Map<String, byte[]> files = listed.files(bytes, data + (nonce + " data\n").length());
         Map<String, Reading<Output>> answers = new HashMap<>();
-        Set<String> asBefore = new HashSet<>();
         for (var command : script.commands()) {
             String name = command.name();
-            boolean isSame = listed.same().contains(name + ".o");
-            byte[] out = isSame ? held.get(name) : files.get(name + ".o");
-            Reading<Output> answer = isSame && out == null
-                    ? Reading.unknown("it is said to be as before, but no earlier answer was named")
-                    : answer(
+            answers.put(
+                    name,
+                    answer(
                             command.limit(),
                             files.get(name + ".r"),
-                            out,
+                            files.get(name + ".o"),
                             files.get(name + ".e"),
-                            listed.sizes().getOrDefault(name + ".r", 0) > 0);
-            answers.put(name, answer);
-            if (isSame && answer instanceof Reading.Known<Output>) {
-                asBefore.add(name);
-            }
+                            listed.sizes().getOrDefault(name + ".r", 0) > 0));
         }
-        return new Frames(uid, clock, answers, asBefore, null);
+        return new Frames(uid, clock, answers, null);
     }
 
     /**
      * What the script says of its files before it sends them.
      *
      * @param sizes in the order in which they come
-     * @param same those that do not come
      */
-    private record Index(Map<String, Integer> sizes, Set<String> same) {
+    private record Index(Map<String, Integer> sizes) {
 
         static Index parse(String text) {
             Map<String, Integer> sizes = new LinkedHashMap<>();
-            Set<String> same = new HashSet<>();
             for (String line : text.split("\n")) {
                 String[] entry = line.split(" ");
-                if (entry.length == 2 && entry[0].equals("same")) {
-                    same.add(entry[1]);
-                } else if (entry.length == 2 && NUMBER.matcher(entry[0]).matches()) {
+                if (entry.length == 2 && NUMBER.matcher(entry[0]).matches()) {
                     sizes.put(entry[1], Integer.parseInt(entry[0]));
                 }
             }
-            sizes.keySet().removeAll(same);
-            return new Index(sizes, same);
+            return new Index(sizes);
         }
 
         /** Those that have arrived whole. */

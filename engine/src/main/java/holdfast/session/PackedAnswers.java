@@ -10,24 +10,21 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * The answers of one visit as a few kilobytes. The form is a byte for its version, the length of the rest when it is inflated, the day
- * of the oldest answer, and then, in zlib's format, for each answer its name and kind, followed by why it is unknown, or by its status and both outputs.
+ * The probe results of one node, compressed to a few kilobytes for the duration of a scan. The format is the uncompressed length, then in
+ * zlib's format each result's name and kind, followed by the reason why it is unknown, or by its exit status and both outputs.
  */
 public final class PackedAnswers {
 
-    private static final byte VERSION = 1;
-    private static final int HEAD = 1 + 2 * Integer.BYTES;
+    private static final int HEAD = Integer.BYTES;
 
     private static final byte UNKNOWN = 0;
     private static final byte WHOLE = 1;
@@ -35,13 +32,9 @@ public final class PackedAnswers {
 
     private PackedAnswers() {}
 
-    /** @param since no answer is older */
-    static byte[] pack(Map<String, Reading<Output>> answers, LocalDate since) {
+    public static byte[] pack(Map<String, Reading<Output>> answers) {
         byte[] plain = plain(answers);
-        ByteBuffer packed = ByteBuffer.allocate(HEAD + plain.length / 2)
-                .put(VERSION)
-                .putInt(plain.length)
-                .putInt(Math.toIntExact(since.toEpochDay()));
+        ByteBuffer packed = ByteBuffer.allocate(HEAD + plain.length / 2).putInt(plain.length);
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         try {
             deflater.setInput(plain);
@@ -87,34 +80,18 @@ public final class PackedAnswers {
         out.write(bytes);
     }
 
-    /** How many bytes they take when they are unpacked, by their own word. */
-    static int length(byte[] packed) {
-        return packed.length > HEAD && packed[0] == VERSION
-                ? Math.max(0, ByteBuffer.wrap(packed).getInt(1))
-                : 0;
-    }
-
-    /** No answer is older. */
-    static LocalDate since(byte[] packed) {
-        return LocalDate.ofEpochDay(
-                length(packed) == 0 ? 0 : ByteBuffer.wrap(packed).getInt(1 + Integer.BYTES));
-    }
-
-    /**
-     * None at all where they are damaged or of another version.
-     *
-     * @param wanted by the probes' names
-     */
-    public static Map<String, Reading<Output>> unpack(byte[] packed, Predicate<String> wanted) {
-        if (length(packed) == 0) {
+    /** Returns an empty map if the data is damaged. */
+    public static Map<String, Reading<Output>> unpack(byte[] packed) {
+        int length = packed.length > HEAD ? ByteBuffer.wrap(packed).getInt() : 0;
+        if (length <= 0) {
             return Map.of();
         }
-        ByteBuffer plain = ByteBuffer.allocate(length(packed));
+        ByteBuffer plain = ByteBuffer.allocate(length);
         Inflater inflater = new Inflater();
         try {
             inflater.setInput(packed, HEAD, packed.length - HEAD);
             inflater.inflate(plain);
-            return inflater.finished() ? answers(plain.flip(), wanted) : Map.of();
+            return inflater.finished() ? answers(plain.flip()) : Map.of();
         } catch (DataFormatException | BufferUnderflowException e) {
             return Map.of();
         } finally {
@@ -122,7 +99,7 @@ public final class PackedAnswers {
         }
     }
 
-    private static Map<String, Reading<Output>> answers(ByteBuffer plain, Predicate<String> wanted) {
+    private static Map<String, Reading<Output>> answers(ByteBuffer plain) {
         Map<String, Reading<Output>> answers = new HashMap<>();
         while (plain.hasRemaining()) {
             String name = read(plain);
@@ -130,9 +107,7 @@ public final class PackedAnswers {
             Reading<Output> answer = kind == UNKNOWN
                     ? new Reading.Unknown<>(read(plain))
                     : Reading.known(new Output(plain.getInt(), read(plain), read(plain), kind != WHOLE));
-            if (wanted.test(name)) {
-                answers.put(name, answer);
-            }
+            answers.put(name, answer);
         }
         return answers;
     }

@@ -10,10 +10,8 @@ import holdfast.probe.Source;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /** What one visit brought home, and what was made of it so far. */
@@ -22,24 +20,13 @@ public final class Readings implements Source {
     private static final AlikeAnswers ALIKE = new AlikeAnswers();
 
     private final Map<String, Reading<Output>> answers;
-    private final Set<String> asBefore;
     private final Reading<ClockOffset> clock;
     private final Instant now;
     private final LoginUsed login;
     private final Map<Probe<?>, Reading<?>> understood = Collections.synchronizedMap(new IdentityHashMap<>());
 
     public Readings(Map<String, Reading<Output>> answers, Reading<ClockOffset> clock, Instant now, LoginUsed login) {
-        this(answers, Set.of(), clock, now, login);
-    }
-
-    Readings(
-            Map<String, Reading<Output>> answers,
-            Set<String> asBefore,
-            Reading<ClockOffset> clock,
-            Instant now,
-            LoginUsed login) {
         this.answers = Map.copyOf(answers);
-        this.asBefore = Set.copyOf(asBefore);
         this.clock = clock;
         this.now = now;
         this.login = login;
@@ -52,25 +39,12 @@ public final class Readings implements Source {
         }
         Map<String, Reading<Output>> all = new HashMap<>(answers);
         all.putAll(others);
-        return new Readings(all, asBefore, clock, now, login);
-    }
-
-    /** The same with what a later script of the same visit was answered. */
-    public Readings followedBy(Readings later) {
-        Set<String> unsent = new HashSet<>(asBefore);
-        unsent.removeAll(later.answers.keySet());
-        unsent.addAll(later.asBefore);
-        return new Readings(with(later.answers).answers, unsent, clock, now, login);
+        return new Readings(all, clock, now, login);
     }
 
     /** By the probes' names. */
     public Map<String, Reading<Output>> answers() {
         return answers;
-    }
-
-    /** The probes that ran, and whose output was not sent since it has the digest of an earlier one. */
-    public Set<String> asBefore() {
-        return asBefore;
     }
 
     @Override

@@ -157,17 +157,16 @@ public final class RootSession implements AutoCloseable {
 
     /** Runs probes' commands side by side, as one script that changes nothing. */
     public Readings collect(Collection<ProbeCommand> commands) throws NodeException {
-        return collect(commands, EarlierAnswers.NONE, () -> {});
+        return collect(commands, () -> {});
     }
 
     /**
-     * The same on a machine that has answered before: all commands run, and what prints the same is not sent again.
+     * As {@link #collect(Collection)}, with a callback.
      *
      * @param arrived is run when the script has begun there
      */
-    public Readings collect(Collection<ProbeCommand> commands, EarlierAnswers earlier, Runnable arrived)
-            throws NodeException {
-        CollectScript script = CollectScript.of(commands, earlier.digests(commands));
+    public Readings collect(Collection<ProbeCommand> commands, Runnable arrived) throws NodeException {
+        CollectScript script = CollectScript.of(commands);
         Encoding encoding = target.local() ? Encoding.PLAIN : Encoding.quickest(script.length());
         Instant before = time.instant();
         long start = System.nanoTime();
@@ -176,7 +175,7 @@ public final class RootSession implements AutoCloseable {
             // The node has no gzip, or something on the way takes all input for text.
             execution = execute(script, Encoding.PLAIN, arrived);
         }
-        Frames frames = Frames.parse(script, execution.stdout(), earlier.outputs(commands));
+        Frames frames = Frames.parse(script, execution.stdout());
         if (frames.uid().isEmpty()) {
             throw notStarted(execution);
         }
@@ -191,8 +190,7 @@ public final class RootSession implements AutoCloseable {
                     execution.ended() == null ? "" : " (" + Clean.line(execution.ended(), 200) + ")");
         }
         Reading<ClockOffset> clock = NodeClock.offset(frames.clock(), execution, start, before);
-        return new Readings(
-                frames.answers(), frames.asBefore(), NodeClock.sharpened(clock, connection, time), before, login());
+        return new Readings(frames.answers(), NodeClock.sharpened(clock, connection, time), before, login());
     }
 
     /** As {@link #collect}, for whoever reads probes from it. */

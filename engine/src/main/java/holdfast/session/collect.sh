@@ -1,6 +1,5 @@
 # Reads everything from a node. Given: N, the word that marks our lines; BLOCKS, the most that an answer may have, in blocks
-# of 512 bytes; DIGESTS, the answers that need not be sent again, as sha256sum lists files; probes, which calls run for each
-# command; deadlines, which calls after for each time limit.
+# of 512 bytes; probes, which calls run for each command; deadlines, which calls after for each time limit.
 # All of it is functions until the last line, so that a cut-off copy does nothing at all.
 #
 # Each process that is started costs a node more than what it does there: commands run in forks of this shell, and one
@@ -56,13 +55,6 @@ main() {
     printf '\n%s index\n' "$N"
     set -- *.o *.e *.r
     stat -c '%s %n' -- "$@" 2>/dev/null
-    # Whatever goes wrong here, the answer is sent.
-    if [ -n "$DIGESTS" ] && printf %s "$DIGESTS" 2>/dev/null >digests; then
-        sha256sum -c digests 2>/dev/null >compared
-        while read -r t r; do
-            [ "$r" != OK ] || { true >"${t%:}" && echo "same ${t%:}"; }
-        done <compared
-    fi
     printf '%s data\n' "$N"
     cat -- "$@" 2>/dev/null
     printf '\n%s end\n' "$N"

@@ -1,30 +1,26 @@
 package holdfast.store;
 
 import holdfast.memory.KeptAnswer;
-import holdfast.memory.LastVisit;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /** What machines answered, as rows. */
 final class Answers {
 
-    /** The later one of their two tables. */
-    static final String TABLE = "visit";
+    static final String TABLE = "answer";
 
     /** Of a machine that no scan has visited for so long nothing is kept. */
     private static final Duration KEPT = Duration.ofDays(30);
 
     private Answers() {}
 
-    static LastVisit read(Connection connection, String machine) throws SQLException, StoreException {
+    static Map<String, KeptAnswer> read(Connection connection, String machine) throws SQLException, StoreException {
         Map<String, KeptAnswer> answers = new HashMap<>();
         Sql.query(
                 connection,
@@ -33,33 +29,17 @@ final class Answers {
                 row -> answers.put(
                         row.getString(1),
                         new KeptAnswer(row.getString(2), Instant.ofEpochMilli(row.getLong(3)), row.getString(4))));
-        List<byte[]> packed = new ArrayList<>();
-        Sql.query(
-                connection,
-                "SELECT answers FROM visit WHERE machine = ?",
-                List.of(machine),
-                row -> packed.add(Objects.requireNonNullElse(row.getBytes(1), new byte[0])));
-        return new LastVisit(answers, packed.isEmpty() ? new byte[0] : packed.getFirst());
+        return answers;
     }
 
-    static void write(Connection connection, Map<String, LastVisit> visits, Instant now) throws SQLException {
-        try (PreparedStatement visit = connection.prepareStatement("""
-                        INSERT INTO visit (machine, at, answers) VALUES (?, ?, ?)
-                        ON CONFLICT (machine) DO UPDATE SET at = excluded.at, answers = excluded.answers""");
-                PreparedStatement answer = connection.prepareStatement("""
+    static void write(Connection connection, Map<String, Map<String, KeptAnswer>> visits, Instant now)
+            throws SQLException {
+        try (PreparedStatement answer = connection.prepareStatement("""
                         INSERT INTO answer (machine, probe, question, at, text) VALUES (?, ?, ?, ?, ?)
                         ON CONFLICT (machine, probe) DO UPDATE
                         SET question = excluded.question, at = excluded.at, text = excluded.text""")) {
-            for (Map.Entry<String, LastVisit> machine : visits.entrySet()) {
-                Sql.bind(
-                        visit,
-                        List.of(
-                                machine.getKey(),
-                                now.toEpochMilli(),
-                                machine.getValue().packed()));
-                visit.addBatch();
-                for (Map.Entry<String, KeptAnswer> one :
-                        machine.getValue().kept().entrySet()) {
+            for (Map.Entry<String, Map<String, KeptAnswer>> machine : visits.entrySet()) {
+                for (Map.Entry<String, KeptAnswer> one : machine.getValue().entrySet()) {
                     KeptAnswer kept = one.getValue();
                     Sql.bind(
                             answer,
@@ -72,7 +52,6 @@ final class Answers {
                     answer.addBatch();
                 }
             }
-            visit.executeBatch();
             answer.executeBatch();
         }
     }
@@ -80,6 +59,7 @@ final class Answers {
     static void forget(Connection connection, Instant now) throws SQLException {
         long oldest = now.minus(KEPT).toEpochMilli();
         Sql.update(connection, "DELETE FROM answer WHERE at < ?", oldest);
+        // Only earlier releases write this table.
         Sql.update(connection, "DELETE FROM visit WHERE at < ?", oldest);
     }
 }

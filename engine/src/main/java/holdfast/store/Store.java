@@ -1,8 +1,8 @@
 package holdfast.store;
 
 import holdfast.journal.JournalEnd;
+import holdfast.memory.KeptAnswer;
 import holdfast.memory.KnownClusters;
-import holdfast.memory.LastVisit;
 import holdfast.memory.Memory;
 import holdfast.report.json.JsonParts;
 import holdfast.report.json.JsonReader;
@@ -724,8 +724,8 @@ public final class Store implements AutoCloseable {
      *
      * @throws StoreException when it cannot be read
      */
-    public LastVisit lastVisit(String machine) throws StoreException {
-        return reading("read", () -> has(Answers.TABLE) ? Answers.read(connection, machine) : LastVisit.NONE);
+    public Map<String, KeptAnswer> lastVisit(String machine) throws StoreException {
+        return reading("read", () -> has(Answers.TABLE) ? Answers.read(connection, machine) : Map.of());
     }
 
     /**
@@ -735,7 +735,8 @@ public final class Store implements AutoCloseable {
      * @param isLast whether a scan has no more of them: then machines are forgotten that none has visited for long
      * @throws StoreException when it cannot be written
      */
-    public void keepVisits(Map<String, LastVisit> visits, boolean isLast, Instant now) throws StoreException {
+    public void keepVisits(Map<String, Map<String, KeptAnswer>> visits, boolean isLast, Instant now)
+            throws StoreException {
         writing("written", () -> {
             Answers.write(connection, visits, now);
             if (isLast) {

@@ -18,14 +18,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,11 +87,11 @@ final class CollectScriptTest {
     private record Printed(byte[] out, byte[] err, int exit, long millis) {}
 
     private static CollectScript script(List<ProbeCommand> commands) {
-        return CollectScript.of(commands, Map.of());
+        return CollectScript.of(commands);
     }
 
     private static Frames parse(CollectScript script, byte[] printed) {
-        return Frames.parse(script, printed, Map.of());
+        return Frames.parse(script, printed);
     }
 
     private Process start(CollectScript script) throws IOException {
@@ -144,7 +142,7 @@ final class CollectScriptTest {
 
     private final CollectScript script = script(COMMANDS);
     private Printed printed = new Printed(new byte[0], new byte[0], -1, 0);
-    private Frames frames = new Frames(Optional.empty(), Optional.empty(), Map.of(), Set.of(), null);
+    private Frames frames = new Frames(Optional.empty(), Optional.empty(), Map.of(), null);
 
     @BeforeParameterizedClassInvocation
     void runOnce(Encoding given) {
@@ -257,42 +255,6 @@ final class CollectScriptTest {
     @Test
     void nothingIsLeftBehind() {
         assertThat(isThere(script)).isFalse();
-    }
-
-    // ------------------------------------------------------------------ what was answered before
-
-    @Test
-    void anOutputThatIsAsBeforeIsNotSentButItsStatusAndComplaintsAre() {
-        String same = "same é\n".repeat(40);
-        String former = "former\n".repeat(40);
-        String other = "latest\n".repeat(40);
-        List<ProbeCommand> commands = List.of(
-                command("a", "printf %s " + Shell.quote(same) + "; echo now >&2; exit 3", 5),
-                command("b", "printf %s " + Shell.quote(other), 5),
-                command("c", Perl.command("print $ARGV[0]", same), 5),
-                command("d", "printf %s " + Shell.quote(same) + "; sleep 60", 1),
-                command("e", ":", 5));
-        Reading<Output> then = Reading.known(new Output(0, same, ""));
-        EarlierAnswers earlier = new EarlierAnswers(PackedAnswers.pack(
-                Map.of("a", then, "b", Reading.known(new Output(0, former, "")), "c", then, "d", then, "e", then),
-                LocalDate.EPOCH));
-        CollectScript again = CollectScript.of(commands, earlier.digests(commands));
-
-        byte[] said = run(again, input(again)).out();
-
-        Frames read = Frames.parse(again, said, earlier.outputs(commands));
-        assertThat(new String(said, StandardCharsets.UTF_8)).contains(other).doesNotContain(same);
-        assertThat(read.asBefore()).containsExactlyInAnyOrder("a", "c");
-        assertThat(read.answers())
-                .isEqualTo(Map.of(
-                        "a", Reading.known(new Output(3, same, "now\n")),
-                        "b", Reading.known(new Output(0, other, "")),
-                        "c", then,
-                        "d", Reading.unknown("it did not finish within 1 s"),
-                        "e", Reading.known(new Output(0, "", ""))));
-        assertThat(parse(again, said).answers().get("c"))
-                .as("where nothing is held")
-                .isEqualTo(Reading.unknown("it is said to be as before, but no earlier answer was named"));
     }
 
     // ------------------------------------------------------------------ what happens on the way

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 
 /** Whatever a node prints, no answer is told that did not arrive whole, and none is lost that did. */
 public final class FramesFuzz {
@@ -23,20 +22,19 @@ public final class FramesFuzz {
             NONCE,
             NAMES.stream()
                     .map(name -> new ProbeCommand(name, ":", Duration.ofSeconds(5)))
-                    .toList(),
-            Map.of());
+                    .toList());
 
     private FramesFuzz() {}
 
     public static void fuzzerTestOneInput(byte[] data) {
-        Frames.parse(SCRIPT, data, Map.of());
-        Frames.parse(SCRIPT, new String(data, ISO_8859_1).replace("@", NONCE).getBytes(ISO_8859_1), Map.of("a", data));
+        Frames.parse(SCRIPT, data);
+        Frames.parse(SCRIPT, new String(data, ISO_8859_1).replace("@", NONCE).getBytes(ISO_8859_1));
         if (data.length > 3) {
             answers(data);
         }
     }
 
-    /** Two answers as the script prints them, the first perhaps as before, amid noise, and cut off somewhere or not at all. */
+    /** Two answers as the script prints them, amid noise, and cut off somewhere or not at all. */
     private static void answers(byte... data) {
         int third = (data.length - 3) / 3;
         byte[] noise = Arrays.copyOfRange(data, 3, 3 + third);
@@ -48,7 +46,6 @@ public final class FramesFuzz {
                 Arrays.copyOfRange(data, 3 + third, 3 + 2 * third),
                 Arrays.copyOfRange(data, 3 + 2 * third, data.length));
         String status = Integer.toString(data[2] & 0x7f);
-        boolean isSame = data[2] < 0;
         StringBuilder index = new StringBuilder();
         ByteArrayOutputStream contents = new ByteArrayOutputStream();
         List<Integer> ends = new ArrayList<>();
@@ -56,11 +53,7 @@ public final class FramesFuzz {
             for (int i = 0; i < NAMES.size(); i++) {
                 byte[] file = kind.equals("o") ? outputs.get(i) : kind.equals("e") ? noise : status(status);
                 index.append("%d %s.%s\n".formatted(file.length, NAMES.get(i), kind));
-                if (isSame && i == 0 && kind.equals("o")) {
-                    index.append("same a.o\n");
-                } else {
-                    contents.writeBytes(file);
-                }
+                contents.writeBytes(file);
                 ends.add(contents.size());
             }
         }
@@ -72,8 +65,7 @@ public final class FramesFuzz {
         printed.writeBytes(contents.toByteArray());
         printed.writeBytes(("\n" + NONCE + " end\n").getBytes(ISO_8859_1));
         int end = printed.size() * ByteBuffer.wrap(data).getChar() / Character.MAX_VALUE;
-        Frames frames = Frames.parse(
-                SCRIPT, Arrays.copyOf(printed.toByteArray(), end), Map.of("a", isSame ? outputs.get(0) : noise));
+        Frames frames = Frames.parse(SCRIPT, Arrays.copyOf(printed.toByteArray(), end));
         for (int i = 0; i < NAMES.size(); i++) {
             // Its exit status is the last that comes of it.
             boolean whole = end >= start + ends.get(2 * NAMES.size() + i);

@@ -8,13 +8,12 @@ import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class FramesTest {
 
     private final CollectScript script =
-            CollectScript.of(List.of(new ProbeCommand("one", "ps", Duration.ofSeconds(5))), Map.of());
+            CollectScript.of(List.of(new ProbeCommand("one", "ps", Duration.ofSeconds(5))));
 
     /** A list of processes shows our script, whose random word stands in it. */
     @Test
@@ -25,7 +24,7 @@ final class FramesTest {
                     "\n%1$s hello 0 1766311200.5\n\n%1$s index\n%2$d one.o\n0 one.e\n2 one.r\n%1$s data\n%3$s0\n\n%1$s end\n"
                             .formatted(script.nonce(), answer.length(), answer);
 
-            Frames frames = Frames.parse(script, printed.getBytes(ISO_8859_1), Map.of());
+            Frames frames = Frames.parse(script, printed.getBytes(ISO_8859_1));
 
             assertThat(frames.trouble()).isNull();
             assertThat(frames.answers().get("one"))

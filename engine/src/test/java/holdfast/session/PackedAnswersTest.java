@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.probe.Output;
 import holdfast.probe.Reading;
 import java.nio.charset.StandardCharsets;
-import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,24 +38,21 @@ final class PackedAnswersTest {
     void whateverWasAnsweredComesBack() {
         for (int i = 0; i < 300; i++) {
             Map<String, Reading<Output>> answers = answers(i % 7, 1 + i * i / 10);
-            assertThat(PackedAnswers.unpack(PackedAnswers.pack(answers, LocalDate.EPOCH), name -> true))
-                    .isEqualTo(answers);
+            assertThat(PackedAnswers.unpack(PackedAnswers.pack(answers))).isEqualTo(answers);
         }
     }
 
     @Test
     void whatIsDamagedHasNoOtherAnswers() {
         Map<String, Reading<Output>> answers = answers(4, 100);
-        byte[] whole = PackedAnswers.pack(answers, LocalDate.EPOCH);
+        byte[] whole = PackedAnswers.pack(answers);
         for (int at = 0; at < whole.length; at++) {
-            assertThat(PackedAnswers.unpack(Arrays.copyOf(whole, at), name -> true))
+            assertThat(PackedAnswers.unpack(Arrays.copyOf(whole, at)))
                     .as("cut at %d", at)
                     .isEmpty();
             byte[] flipped = whole.clone();
             flipped[at] ^= 1;
-            assertThat(PackedAnswers.unpack(flipped, name -> true))
-                    .as("flipped at %d", at)
-                    .isIn(Map.of(), answers);
+            assertThat(PackedAnswers.unpack(flipped)).as("flipped at %d", at).isIn(Map.of(), answers);
         }
     }
 }

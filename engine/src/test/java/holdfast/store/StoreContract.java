@@ -10,7 +10,6 @@ import holdfast.journal.JournalEnd;
 import holdfast.journal.JournalException;
 import holdfast.journal.Runs;
 import holdfast.memory.KeptAnswer;
-import holdfast.memory.LastVisit;
 import holdfast.memory.Memory;
 import holdfast.report.json.JsonReport;
 import holdfast.result.ClusterResult;
@@ -566,23 +565,14 @@ abstract class StoreContract {
         KeptAnswer second = new KeptAnswer("q", now, "");
         KeptAnswer old = new KeptAnswer("q", now.minus(Duration.ofDays(31)), "old");
         try (Store store = open()) {
-            assertThat(store.lastVisit("pve1").kept()).isEmpty();
-            assertThat(store.lastVisit("pve1").packed()).isEmpty();
-            store.keepVisits(
-                    Map.of("pve2", new LastVisit(Map.of("log", old), new byte[] {2})), /* isLast= */ true, old.at());
-            store.keepVisits(
-                    Map.of("pve1", new LastVisit(Map.of("dear", first, "log", first), new byte[0])),
-                    /* isLast= */ false,
-                    now);
-            assertThat(store.lastVisit("pve1").packed()).isEmpty();
-            assertThat(store.lastVisit("pve2").packed()).containsExactly(2);
-            store.keepVisits(
-                    Map.of("pve1", new LastVisit(Map.of("log", second), new byte[] {0, -1})), /* isLast= */ true, now);
-            assertThat(store.lastVisit("pve1").kept())
+            assertThat(store.lastVisit("pve1")).isEmpty();
+            store.keepVisits(Map.of("pve2", Map.of("log", old)), /* isLast= */ true, old.at());
+            store.keepVisits(Map.of("pve1", Map.of("dear", first, "log", first)), /* isLast= */ false, now);
+            assertThat(store.lastVisit("pve2")).containsOnlyKeys("log");
+            store.keepVisits(Map.of("pve1", Map.of("log", second)), /* isLast= */ true, now);
+            assertThat(store.lastVisit("pve1"))
                     .containsExactlyInAnyOrderEntriesOf(Map.of("dear", first, "log", second));
-            assertThat(store.lastVisit("pve1").packed()).containsExactly(0, -1);
-            assertThat(store.lastVisit("pve2").kept()).isEmpty();
-            assertThat(store.lastVisit("pve2").packed()).isEmpty();
+            assertThat(store.lastVisit("pve2")).isEmpty();
             assertThat(store.verify(Claims.NONE).faults()).isEmpty();
         }
     }
@@ -865,7 +855,7 @@ abstract class StoreContract {
             statement.executeUpdate("INSERT INTO answer VALUES ('pve1', 'dear', 'q', 7, 'text')");
         }
         try (Store store = open()) {
-            assertThat(store.lastVisit("pve1").kept())
+            assertThat(store.lastVisit("pve1"))
                     .isEqualTo(Map.of("dear", new KeptAnswer("q", Instant.ofEpochMilli(7), "text")));
         }
     }

@@ -499,7 +499,7 @@ public final class Archive implements AutoCloseable {
     /**
      * What earlier scans left for one that is made now.
      *
-     * @param deep whether all is asked for and sent again
+     * @param deep whether cached results are ignored
      */
     public StoredPast past(boolean deep) {
         return new StoredPast(store, notices, deep);

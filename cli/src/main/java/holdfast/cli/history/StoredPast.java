@@ -1,7 +1,7 @@
 package holdfast.cli.history;
 
 import holdfast.cli.console.Notices;
-import holdfast.memory.LastVisit;
+import holdfast.memory.KeptAnswer;
 import holdfast.memory.Memory;
 import holdfast.run.Past;
 import holdfast.store.Store;
@@ -20,13 +20,13 @@ public final class StoredPast implements Past {
     private final Optional<Store> store;
     private final Notices notices;
     private final boolean deep;
-    private final Map<String, LastVisit> pending = new HashMap<>();
+    private final Map<String, Map<String, KeptAnswer>> pending = new HashMap<>();
     private long pendingBytes;
     private boolean hasKept;
     private boolean unreadable;
     private boolean unwritable;
 
-    /** @param deep whether all is asked for and sent again */
+    /** @param deep whether cached results are ignored */
     StoredPast(Optional<Store> store, Notices notices, boolean deep) {
         this.store = store;
         this.notices = notices;
@@ -44,24 +44,23 @@ public final class StoredPast implements Past {
     }
 
     @Override
-    public synchronized LastVisit ofMachine(String machine) {
+    public synchronized Map<String, KeptAnswer> ofMachine(String machine) {
         try {
             return deep || unreadable || store.isEmpty()
-                    ? LastVisit.NONE
+                    ? Map.of()
                     : store.get().lastVisit(machine);
         } catch (StoreException e) {
             unreadable = true;
             notices.trouble("all is asked again, since the answers before cannot be read: " + e.why());
-            return LastVisit.NONE;
+            return Map.of();
         }
     }
 
     @Override
-    public synchronized void keep(String machine, LastVisit visit) {
+    public synchronized void keep(String machine, Map<String, KeptAnswer> answers) {
         hasKept = true;
-        pending.put(machine, visit);
-        pendingBytes += visit.packed().length;
-        visit.kept().values().forEach(answer -> pendingBytes += answer.text().length());
+        pending.put(machine, answers);
+        answers.values().forEach(answer -> pendingBytes += answer.text().length());
         if (pendingBytes >= BATCH) {
             write(/* isLast= */ false);
         }

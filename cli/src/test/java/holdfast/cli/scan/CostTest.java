@@ -79,15 +79,7 @@ final class CostTest {
             counted.put("connections", (long) relay.connections.get());
             counted.put("round-trips", (long) relay.roundTrips.get());
             counted.put("bytes-sent", relay.sent.get());
-            counted.put("bytes-received", relay.received.getAndSet(0));
-            assertThat(Invocation.of(scan)
-                            .json()
-                            .get("nodes")
-                            .get(0)
-                            .get("status")
-                            .asString())
-                    .isEqualTo("ok");
-            counted.put("bytes-received-again", relay.received.get());
+            counted.put("bytes-received", relay.received.get());
         }
     }
 

@@ -14,7 +14,6 @@ import tools.jackson.databind.JsonNode;
 final class ScanAgainTest extends OwnState {
 
     private static final String CHECK = "sshd.password-authentication";
-    private static final String AS_BEFORE = "read anew, and as before by digest: sshd.effective";
 
     /** A line of sshd's answer. */
     private static final String SAID = "passwordauthentication no";
@@ -35,7 +34,7 @@ final class ScanAgainTest extends OwnState {
     }
 
     @Test
-    void whatHasNotChangedIsNotSentAgainAndWhatHasIs() throws IOException {
+    void repeatedScanReportsTheSameFindingUntilTheNodeChanges() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             PracticeNode node = cluster.node(1).record();
             JsonNode first = finding(cluster);
@@ -47,49 +46,25 @@ final class ScanAgainTest extends OwnState {
             // A scan of other checks in between forgets nothing, and time that passes changes nothing.
             PracticeScan.report(cluster, "time.synchronized");
             node.file("/proc/uptime", "100000.50 190001.00\n");
-            JsonNode second = finding(cluster);
-            assertThat(last(node).printed()).doesNotContain(SAID);
-            assertThat(second.get("evidence")).extracting(JsonNode::asString).containsExactly(AS_BEFORE);
-            assertThat(second.get("fingerprint")).as("that is no drift").isEqualTo(first.get("fingerprint"));
-
+            assertThat(finding(cluster)).isEqualTo(first);
             assertThat(finding(cluster, "--deep")).isEqualTo(first);
             assertThat(last(node).printed()).contains(SAID);
 
             node.file("/etc/ssh/sshd_config", "PasswordAuthentication yes\n");
             JsonNode changed = finding(cluster);
             assertThat(changed.get("status").asString()).isEqualTo("fail");
-            assertThat(changed.toString()).doesNotContain(AS_BEFORE);
-            assertThat(finding(cluster).toString()).contains("\"fail\"", AS_BEFORE);
         }
     }
 
     @Test
-    void aNodeWithoutGzipAndSha256sumIsReadAllTheSame() throws IOException {
+    void aNodeWithoutGzipIsReadAllTheSame() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             JsonNode first = finding(cluster);
-            PracticeNode node = cluster.node(1)
-                    .without("/bin/gzip")
-                    .without("/bin/sha256sum")
-                    .record();
+            PracticeNode node = cluster.node(1).without("/bin/gzip").record();
 
             assertThat(finding(cluster)).isEqualTo(first);
             assertThat(last(node).line()).doesNotContain("gzip");
             assertThat(last(node).printed()).contains(SAID);
-        }
-    }
-
-    @Test
-    void theEvidenceNamesWhatIsFreshAndWhatWasNotAskedAgain() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
-            PracticeScan.report(cluster, "firewall.enabled,storage.redundancy");
-            cluster.node(1).file("/state/pve-firewall", "inactive");
-            JsonNode findings = PracticeScan.report(cluster, "firewall.enabled,storage.redundancy")
-                    .get("nodes")
-                    .get(0)
-                    .get("findings");
-            assertThat(findings.get(0).toString())
-                    .containsPattern("by digest: [^;]*firewall.state; fresh: [^;]*proxmox.services");
-            assertThat(findings.get(1).toString()).contains("; from earlier today: storage.disks");
         }
     }
 
@@ -103,17 +78,6 @@ final class ScanAgainTest extends OwnState {
                     .asString()
                     .contains(" fix ")
                     .doesNotContain("--deep");
-        }
-    }
-
-    @Test
-    void aClusterSaysOfHowManyMembersAnAnswerIsAsBefore() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
-            PracticeScan.report(cluster, "access.consistency", "-l", "pve2");
-            assertThat(PracticeScan.report(cluster, "access.consistency")
-                            .get("clusters")
-                            .toString())
-                    .contains("access.files (1 of 2 members)");
         }
     }
 }

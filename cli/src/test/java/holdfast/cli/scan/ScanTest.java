@@ -337,9 +337,7 @@ final class ScanTest {
         try (PracticeCluster cluster = PracticeCluster.start(2).withDemoFaults()) {
             String first = withoutTimes(report(cluster).out());
             String second = withoutTimes(report(cluster).out());
-            assertThat(second).contains("as before by digest");
-            assertThat(second.replaceAll(",? \"read anew, and as before by digest: [^\"]*\"", ""))
-                    .isEqualTo(first);
+            assertThat(second).isEqualTo(first);
             assertThat(withoutTimes(report(cluster, "--deep").out())).isEqualTo(first);
         }
     }
