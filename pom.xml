@@ -30,7 +30,6 @@
     <errorprone.version>2.50.0</errorprone.version>
     <freemarker.version>2.3.35</freemarker.version>
     <jackson.version>3.0.3</jackson.version>
-    <jqwik.version>1.10.1</jqwik.version>
     <json-schema-validator.version>3.0.0</json-schema-validator.version>
     <kubernetes.version>24.0.0</kubernetes.version>
     <liboscal.version>3.0.3</liboscal.version>
@@ -166,11 +165,6 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>net.jqwik</groupId>
-        <artifactId>jqwik</artifactId>
-        <version>${jqwik.version}</version>
       </dependency>
       <dependency>
         <groupId>org.testcontainers</groupId>
@@ -346,9 +340,9 @@
             <reuseForks>true</reuseForks>
             <!-- The same everywhere; most of the long ones come early. -->
             <runOrder>alphabetical</runOrder>
-            <!-- jqwik keeps failing samples here instead of in the source tree. The second compiler's work is not paid
-                 back in the minutes that a test's process lives, and takes from others what they wait for. -->
-            <argLine>-Djqwik.database=target/jqwik-database-${surefire.forkNumber} -Xshare:auto -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading</argLine>
+            <!-- The second compiler's work is not paid back in the minutes that a test's process lives, and takes from
+                 others what they wait for. -->
+            <argLine>-Xshare:auto -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <!-- As in the program, also where a practice node is the first that uses MINA. -->
@@ -460,11 +454,6 @@
         <dependency>
           <groupId>org.assertj</groupId>
           <artifactId>assertj-core</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>net.jqwik</groupId>
-          <artifactId>jqwik</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -1,6 +1,7 @@
 package holdfast.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.access.AccessDiff.Difference;
 import holdfast.access.AccessDiff.Kind;
@@ -10,17 +11,13 @@ import holdfast.policy.Policy;
 import holdfast.policy.PolicyKeys;
 import holdfast.problem.Problems;
 import holdfast.proxmox.Guest;
+import holdfast.testkit.Property;
 import holdfast.yaml.Yaml;
 import holdfast.yaml.YamlWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Assume;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 /** A list is the state that it was made from, and nothing else. */
@@ -68,24 +65,28 @@ final class AccessDiffTest {
 
     // ------------------------------------------------------------------ nothing differs from itself
 
-    @Property(tries = 600)
-    void anExportThatWasAdoptedIsNoDifference(@ForAll("files") String file) {
-        for (Privileges release : List.of(Privileges.PVE_8, Privileges.PVE_9)) {
-            UserConfig config = UserConfig.parse(file, release);
-            AccessList list = AccessExport.of(Optional.of("lab"), config, List.of());
-            assertThat(adopted(list)).isEqualTo(list);
-            assertThat(AccessDiff.of(adopted(list), config)).isEmpty();
-        }
+    @Test
+    void anExportThatWasAdoptedIsNoDifference() {
+        Property.tries(600).forAll(UserFiles.any(), file -> {
+            for (Privileges release : List.of(Privileges.PVE_8, Privileges.PVE_9)) {
+                UserConfig config = UserConfig.parse(file, release);
+                AccessList list = AccessExport.of(Optional.of("lab"), config, List.of());
+                assertThat(adopted(list)).isEqualTo(list);
+                assertThat(AccessDiff.of(adopted(list), config)).isEmpty();
+            }
+        });
     }
 
     /** Every line that changes what a cluster has, of those that are compared, is a difference in both directions. */
-    @Property(tries = 600)
-    void whatIsNotTheSameDiffers(@ForAll("files") String one, @ForAll("files") String other) {
-        UserConfig first = config(one);
-        UserConfig second = config(other);
-        Assume.that(!same(first, second));
-        assertThat(AccessDiff.of(AccessExport.of(Optional.empty(), first, List.of()), second))
-                .isNotEmpty();
+    @Test
+    void whatIsNotTheSameDiffers() {
+        Property.tries(600).forAll(UserFiles.any(), UserFiles.any(), (one, other) -> {
+            UserConfig first = config(one);
+            UserConfig second = config(other);
+            assumeTrue(!same(first, second));
+            assertThat(AccessDiff.of(AccessExport.of(Optional.empty(), first, List.of()), second))
+                    .isNotEmpty();
+        });
     }
 
     /** Whether nothing that is compared differs, found out another way: by the lists' own equality. */
@@ -103,11 +104,6 @@ final class AccessDiffTest {
                         .toList(),
                 list.roles(),
                 new java.util.HashSet<>(list.acl()));
-    }
-
-    @Provide
-    Arbitrary<String> files() {
-        return UserFiles.any();
     }
 
     // ------------------------------------------------------------------ what a single change is called

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.access.AccessMatrix.Query;
 import holdfast.access.AccessMatrix.Row;
 import holdfast.access.AccessMatrix.State;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +16,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 /** The rows say what Proxmox VE allows, no more and no less. */
@@ -32,79 +29,84 @@ final class AccessMatrixTest {
     }
 
     /** "Who may do this here?" has the same answer as asking for everybody, one after the other. */
-    @Property(tries = 500)
-    void whoIsInARowIsWhoMay(
-            @ForAll("files") String file, @ForAll("privileges") String privilege, @ForAll("paths") String path) {
-        UserConfig config = UserConfig.parse(file, Privileges.PVE_8);
-        Permissions permissions = new Permissions(config);
-        Set<Principal> may = Stream.concat(
-                        config.users().keySet().stream().map(Principal::user),
-                        config.tokens().keySet().stream().map(Principal::token))
-                .filter(subject ->
-                        Answer.of(permissions, subject, privilege, path, NOW).allowed())
-                .collect(Collectors.toSet());
-        AccessMatrix matrix =
-                AccessMatrix.of(config, new Query(subject -> true, List.of(path), Optional.of(privilege)), NOW);
-        assertThat(matrix.rows().stream()
-                        .filter(row -> row.state() == State.ACTIVE)
-                        .map(Row::subject)
-                        .collect(Collectors.toSet()))
-                .isEqualTo(may);
+    @Test
+    void whoIsInARowIsWhoMay() {
+        Property.tries(500).forAll(UserFiles.any(), privileges(), paths(), (file, privilege, path) -> {
+            UserConfig config = UserConfig.parse(file, Privileges.PVE_8);
+            Permissions permissions = new Permissions(config);
+            Set<Principal> may = Stream.concat(
+                            config.users().keySet().stream().map(Principal::user),
+                            config.tokens().keySet().stream().map(Principal::token))
+                    .filter(subject -> Answer.of(permissions, subject, privilege, path, NOW)
+                            .allowed())
+                    .collect(Collectors.toSet());
+            AccessMatrix matrix =
+                    AccessMatrix.of(config, new Query(subject -> true, List.of(path), Optional.of(privilege)), NOW);
+            assertThat(matrix.rows().stream()
+                            .filter(row -> row.state() == State.ACTIVE)
+                            .map(Row::subject)
+                            .collect(Collectors.toSet()))
+                    .isEqualTo(may);
+        });
     }
 
     /** What is looked up once for many paths is what each of them has. */
-    @Property(tries = 300)
-    void severalPathsAreLikeOneAfterTheOther(@ForAll("files") String file) {
-        List<String> several = List.of(
-                "/", "/vms", "/vms/100", "/vms/101", "/vms/102", "/vms/103", "/vms/104", "/storage/x", "/storage/y");
-        Set<Row> singly = several.stream()
-                .flatMap(path ->
-                        matrix(file, new Query(subject -> true, List.of(path), Optional.empty())).rows().stream())
-                .collect(Collectors.toSet());
-        assertThat(Set.copyOf(matrix(file, new Query(subject -> true, several, Optional.empty()))
-                        .rows()))
-                .isEqualTo(singly);
+    @Test
+    void severalPathsAreLikeOneAfterTheOther() {
+        Property.tries(300).forAll(UserFiles.any(), file -> {
+            List<String> several = List.of(
+                    "/",
+                    "/vms",
+                    "/vms/100",
+                    "/vms/101",
+                    "/vms/102",
+                    "/vms/103",
+                    "/vms/104",
+                    "/storage/x",
+                    "/storage/y");
+            Set<Row> singly = several.stream()
+                    .flatMap(path ->
+                            matrix(file, new Query(subject -> true, List.of(path), Optional.empty())).rows().stream())
+                    .collect(Collectors.toSet());
+            assertThat(Set.copyOf(matrix(file, new Query(subject -> true, several, Optional.empty()))
+                            .rows()))
+                    .isEqualTo(singly);
+        });
     }
 
     /** Every entry that counts for somebody is a row of that path, with the line that it stands on. */
-    @Property(tries = 500)
-    void everyEntryThatCountsIsARow(@ForAll("files") String file) {
-        UserConfig config = UserConfig.parse(file, Privileges.PVE_8);
-        Permissions permissions = new Permissions(config);
-        Set<String> expected = new TreeSet<>();
-        Stream.concat(
-                        config.users().keySet().stream().map(Principal::user),
-                        config.tokens().values().stream()
-                                .filter(UserConfig.Token::separated)
-                                .map(token -> Principal.token(token.id())))
-                .filter(subject -> !subject.equals(Principal.user(UserConfig.ROOT)))
-                .forEach(subject -> config.grants().stream()
-                        .map(UserConfig.Grant::path)
-                        .distinct()
-                        .forEach(path -> permissions.at(subject, path).roles().values().stream()
-                                .filter(held -> held.grants().stream()
-                                        .anyMatch(grant -> grant.path().equals(path)))
-                                .forEach(held -> expected.add(subject + " " + path + " " + held.role()))));
-        assertThat(AccessMatrix.of(config, EVERYTHING, NOW).rows().stream()
-                        .map(row -> row.subject() + " " + row.path() + " " + row.role())
-                        .collect(Collectors.toSet()))
-                .containsAll(expected);
+    @Test
+    void everyEntryThatCountsIsARow() {
+        Property.tries(500).forAll(UserFiles.any(), file -> {
+            UserConfig config = UserConfig.parse(file, Privileges.PVE_8);
+            Permissions permissions = new Permissions(config);
+            Set<String> expected = new TreeSet<>();
+            Stream.concat(
+                            config.users().keySet().stream().map(Principal::user),
+                            config.tokens().values().stream()
+                                    .filter(UserConfig.Token::separated)
+                                    .map(token -> Principal.token(token.id())))
+                    .filter(subject -> !subject.equals(Principal.user(UserConfig.ROOT)))
+                    .forEach(subject -> config.grants().stream()
+                            .map(UserConfig.Grant::path)
+                            .distinct()
+                            .forEach(path -> permissions.at(subject, path).roles().values().stream()
+                                    .filter(held -> held.grants().stream()
+                                            .anyMatch(grant -> grant.path().equals(path)))
+                                    .forEach(held -> expected.add(subject + " " + path + " " + held.role()))));
+            assertThat(AccessMatrix.of(config, EVERYTHING, NOW).rows().stream()
+                            .map(row -> row.subject() + " " + row.path() + " " + row.role())
+                            .collect(Collectors.toSet()))
+                    .containsAll(expected);
+        });
     }
 
-    @Provide
-    Arbitrary<String> files() {
-        return UserFiles.any();
+    private static Gen<String> privileges() {
+        return Gen.of("VM.Audit", "Sys.Modify", "VM.Monitor", "Permissions.Modify", "VM.PowerMgmt");
     }
 
-    @Provide
-    Arbitrary<String> privileges() {
-        return Arbitraries.of("VM.Audit", "Sys.Modify", "VM.Monitor", "Permissions.Modify", "VM.PowerMgmt");
-    }
-
-    @Provide
-    Arbitrary<String> paths() {
-        return Arbitraries.of(
-                "/", "/vms", "/vms/100", "/vms/102", "/pool/a/b", "/pool/a/b/c", "/storage/x", "/nodes/n");
+    private static Gen<String> paths() {
+        return Gen.of("/", "/vms", "/vms/100", "/vms/102", "/pool/a/b", "/pool/a/b/c", "/storage/x", "/nodes/n");
     }
 
     private static List<String> words(AccessMatrix matrix) {

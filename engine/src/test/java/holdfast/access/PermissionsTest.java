@@ -2,6 +2,8 @@ package holdfast.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -9,8 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,36 +78,43 @@ final class PermissionsTest {
         }
     }
 
-    @Property(tries = 4000)
-    void aSecondModelAgreesOnEveryPath(@ForAll long seed) {
-        SlowAccess slow = new SlowAccess(seed);
-        Permissions permissions = new Permissions(UserConfig.parse(slow.userConfig(), Privileges.PVE_8));
-        for (String who : SlowAccess.subjects()) {
-            for (String path : SlowAccess.paths()) {
-                assertThat(permissions
-                                .at(Principal.parse(who).orElseThrow(), path)
-                                .privileges())
-                        .as("%s on %s with%n%s", who, path, slow.userConfig())
-                        .isEqualTo(slow.privileges(who, path));
-            }
-        }
-    }
-
-    @Property(tries = 1000)
-    void anAnswerSaysWhatThePrivilegesSay(@ForAll long seed) {
-        SlowAccess slow = new SlowAccess(seed);
-        Permissions permissions = new Permissions(UserConfig.parse(slow.userConfig(), Privileges.PVE_8));
-        for (String who : SlowAccess.subjects()) {
-            for (String path : SlowAccess.paths()) {
-                for (String privilege : java.util.List.of("VM.Audit", "VM.Console", "Permissions.Modify")) {
-                    Answer answer = Answer.of(permissions, Principal.parse(who).orElseThrow(), privilege, path, 1000);
-                    assertThat(answer.allowed())
-                            .as("%s %s on %s with%n%s", who, privilege, path, slow.userConfig())
-                            .isEqualTo(slow.privileges(who, path).containsKey(privilege));
-                    assertThat(answer.reasons()).isNotEmpty();
+    @Test
+    void aSecondModelAgreesOnEveryPath() {
+        Property.tries(4000).forAll(Gen.longs(), seed -> {
+            SlowAccess slow = new SlowAccess(seed);
+            String file = slow.userConfig();
+            Permissions permissions = new Permissions(UserConfig.parse(file, Privileges.PVE_8));
+            for (String who : SlowAccess.subjects()) {
+                for (String path : SlowAccess.paths()) {
+                    assertThat(permissions
+                                    .at(Principal.parse(who).orElseThrow(), path)
+                                    .privileges())
+                            .as("%s on %s with%n%s", who, path, file)
+                            .isEqualTo(slow.privileges(who, path));
                 }
             }
-        }
+        });
+    }
+
+    @Test
+    void anAnswerSaysWhatThePrivilegesSay() {
+        Property.tries(1000).forAll(Gen.longs(), seed -> {
+            SlowAccess slow = new SlowAccess(seed);
+            String file = slow.userConfig();
+            Permissions permissions = new Permissions(UserConfig.parse(file, Privileges.PVE_8));
+            for (String who : SlowAccess.subjects()) {
+                for (String path : SlowAccess.paths()) {
+                    for (String privilege : java.util.List.of("VM.Audit", "VM.Console", "Permissions.Modify")) {
+                        Answer answer =
+                                Answer.of(permissions, Principal.parse(who).orElseThrow(), privilege, path, 1000);
+                        assertThat(answer.allowed())
+                                .as("%s %s on %s with%n%s", who, privilege, path, file)
+                                .isEqualTo(slow.privileges(who, path).containsKey(privilege));
+                        assertThat(answer.reasons()).isNotEmpty();
+                    }
+                }
+            }
+        });
     }
 
     private static Permissions of(String... lines) {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.access.UserConfig.Dropped;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeSet;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -160,12 +160,14 @@ final class UserConfigTest {
         assertThat(config.role("PVEAuditor").orElseThrow().builtIn()).isTrue();
     }
 
-    @Property
-    void whateverTheFileHoldsItIsReadOrDropped(@ForAll List<String> lines) {
-        assertThatCode(() -> UserConfig.parse(String.join("\n", lines), Privileges.PVE_8))
-                .doesNotThrowAnyException();
-        assertThatCode(() -> Realm.parse(String.join("\n", lines))).doesNotThrowAnyException();
-        assertThatCode(() -> TokenNote.of(String.join(" ", lines))).doesNotThrowAnyException();
+    @Test
+    void whateverTheFileHoldsItIsReadOrDropped() {
+        Property.tries(1000).forAll(Gen.text().list(0, 255), lines -> {
+            assertThatCode(() -> UserConfig.parse(String.join("\n", lines), Privileges.PVE_8))
+                    .doesNotThrowAnyException();
+            assertThatCode(() -> Realm.parse(String.join("\n", lines))).doesNotThrowAnyException();
+            assertThatCode(() -> TokenNote.of(String.join(" ", lines))).doesNotThrowAnyException();
+        });
     }
 
     @Test
@@ -183,12 +185,14 @@ final class UserConfigTest {
                 .hasMessage("user.cfg has more than 200000 ACL entries");
     }
 
-    @Property
-    void aTruncatedFileIsNoException(@ForAll long seed) {
-        String text = new SlowAccess(seed).userConfig();
-        for (int end = 0; end < text.length(); end += 7) {
-            UserConfig.parse(text.substring(0, end), Privileges.PVE_8);
-        }
+    @Test
+    void aTruncatedFileIsNoException() {
+        Property.tries(1000).forAll(Gen.longs(), seed -> {
+            String text = new SlowAccess(seed).userConfig();
+            for (int end = 0; end < text.length(); end += 7) {
+                UserConfig.parse(text.substring(0, end), Privileges.PVE_8);
+            }
+        });
     }
 
     @Test

@@ -11,14 +11,14 @@ import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.ClusterKeys;
 import holdfast.proxmox.Membership;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -212,12 +212,14 @@ class RosterTest {
         assertThat(roster().entries().get(1).known()).isEmpty();
     }
 
-    @Property(tries = 300)
-    void whateverTheFilesSayNothingBreaks(@ForAll String one, @ForAll String other, @ForAll String third) {
-        conf(one);
-        members(other);
-        keys(section("pinned pve1", third) + section("own", one));
-        said.put("cluster.merged-keys", third + "\n" + other);
-        assertThat(read()).isNotNull();
+    @Test
+    void whateverTheFilesSayNothingBreaks() {
+        Property.tries(300).forAll(Gen.text(), Gen.text(), Gen.text(), (one, other, third) -> {
+            conf(one);
+            members(other);
+            keys(section("pinned pve1", third) + section("own", one));
+            said.put("cluster.merged-keys", third + "\n" + other);
+            assertThat(read()).isNotNull();
+        });
     }
 }

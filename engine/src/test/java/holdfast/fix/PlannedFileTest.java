@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
-import com.github.difflib.patch.PatchFailedException;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,14 +97,14 @@ final class PlannedFileTest {
     }
 
     /** Lines of few letters, so that equal ones meet. */
-    @Property
-    void theDiffLeadsFromOneTextToTheOther(
-            @ForAll @Size(max = 12) List<Boolean> before, @ForAll @Size(max = 12) List<Boolean> after)
-            throws PatchFailedException {
-        List<String> diff = diff(text(before), text(after));
-        List<String> old = text(before).lines().toList();
-        assertThat(DiffUtils.patch(old, UnifiedDiffUtils.parseUnifiedDiff(diff)))
-                .isEqualTo(text(after).lines().toList());
+    @Test
+    void theDiffLeadsFromOneTextToTheOther() {
+        Property.tries(1000).forAll(Gen.booleans().list(0, 12), Gen.booleans().list(0, 12), (before, after) -> {
+            List<String> diff = diff(text(before), text(after));
+            List<String> old = text(before).lines().toList();
+            assertThat(DiffUtils.patch(old, UnifiedDiffUtils.parseUnifiedDiff(diff)))
+                    .isEqualTo(text(after).lines().toList());
+        });
     }
 
     private static String text(List<Boolean> lines) {

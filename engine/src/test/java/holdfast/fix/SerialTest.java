@@ -3,12 +3,10 @@ package holdfast.fix;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.List;
 import java.util.stream.IntStream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,16 +50,16 @@ final class SerialTest {
         assertThatThrownBy(() -> Serial.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
-    @Property
-    void everyNodeIsInOneBatchInItsOrder(
-            @ForAll @IntRange(max = 200) int count,
-            @ForAll @Size(min = 1, max = 4) List<@IntRange(min = 1, max = 100) Integer> steps,
-            @ForAll boolean percent) {
-        Serial serial =
-                new Serial(steps.stream().map(step -> new Share(step, percent)).toList());
-        List<List<Integer>> batches = serial.batches(nodes(count));
-        assertThat(batches).noneMatch(List::isEmpty);
-        assertThat(batches.stream().flatMap(List::stream)).isEqualTo(nodes(count));
+    @Test
+    void everyNodeIsInOneBatchInItsOrder() {
+        Property.tries(1000)
+                .forAll(Gen.ints(0, 200), Gen.ints(1, 100).list(1, 4), Gen.booleans(), (count, steps, percent) -> {
+                    Serial serial = new Serial(
+                            steps.stream().map(step -> new Share(step, percent)).toList());
+                    List<List<Integer>> batches = serial.batches(nodes(count));
+                    assertThat(batches).noneMatch(List::isEmpty);
+                    assertThat(batches.stream().flatMap(List::stream)).isEqualTo(nodes(count));
+                });
     }
 
     @ParameterizedTest

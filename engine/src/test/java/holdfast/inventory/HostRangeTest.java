@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.problem.Problem;
 import holdfast.problem.Problems;
 import holdfast.problem.Where;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.List;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,34 +48,37 @@ final class HostRangeTest {
         assertThat(problems.list()).extracting(Problem::toString).containsExactly(message);
     }
 
-    @Property
-    void aRangeHoldsEveryNumberFromItsStartToItsEnd(
-            @ForAll @IntRange(max = 5000) int from,
-            @ForAll @IntRange(max = 5000) int size,
-            @ForAll @IntRange(min = 1, max = 50) int step) {
-        List<String> names = expand("n[%d:%d:%d]".formatted(from, from + size, step));
+    @Test
+    void aRangeHoldsEveryNumberFromItsStartToItsEnd() {
+        Property.tries(1000).forAll(Gen.ints(0, 5000), Gen.ints(0, 5000), Gen.ints(1, 50), (from, size, step) -> {
+            List<String> names = expand("n[%d:%d:%d]".formatted(from, from + size, step));
 
-        assertThat(names).hasSize(size / step + 1).doesNotHaveDuplicates();
-        assertThat(names.getFirst()).isEqualTo("n" + from);
-        assertThat(names)
-                .allSatisfy(name -> assertThat((Integer.parseInt(name.substring(1)) - from) % step)
-                        .isZero());
+            assertThat(names).hasSize(size / step + 1).doesNotHaveDuplicates();
+            assertThat(names.getFirst()).isEqualTo("n" + from);
+            assertThat(names)
+                    .allSatisfy(name -> assertThat((Integer.parseInt(name.substring(1)) - from) % step)
+                            .isZero());
+        });
     }
 
-    @Property
-    void zerosAreKept(@ForAll @IntRange(max = 99) int from, @ForAll @IntRange(max = 99) int to) {
-        Problems problems = new Problems();
-        List<String> names = HostRange.expand("n[%03d:%03d]".formatted(from, to), new Where("f", 1, 1), problems);
+    @Test
+    void zerosAreKept() {
+        Property.tries(1000).forAll(Gen.ints(0, 99), Gen.ints(0, 99), (from, to) -> {
+            Problems problems = new Problems();
+            List<String> names = HostRange.expand("n[%03d:%03d]".formatted(from, to), new Where("f", 1, 1), problems);
 
-        assertThat(names).hasSize(Math.max(0, to - from + 1)).allMatch(name -> name.length() == 4);
-        assertThat(problems.isEmpty()).isEqualTo(from <= to);
+            assertThat(names).hasSize(Math.max(0, to - from + 1)).allMatch(name -> name.length() == 4);
+            assertThat(problems.isEmpty()).isEqualTo(from <= to);
+        });
     }
 
-    @Property
-    void nothingThrowsOrGrowsBeyondTheLimit(@ForAll String text) {
-        assertThat(HostRange.expand("x[" + text + "]", new Where("f", 1, 1), new Problems())
-                        .size())
-                .isLessThanOrEqualTo(HostRange.MAX_HOSTS);
+    @Test
+    void nothingThrowsOrGrowsBeyondTheLimit() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            assertThat(HostRange.expand("x[" + text + "]", new Where("f", 1, 1), new Problems())
+                            .size())
+                    .isLessThanOrEqualTo(HostRange.MAX_HOSTS);
+        });
     }
 
     @Test

@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import holdfast.problem.ProblemsException;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,70 +127,72 @@ final class MistakesTest {
                 .hasMessage("/nowhere: no such file");
     }
 
-    @Property(tries = 500)
-    void noValueBringsControlCharactersOrALeadingDashIntoATarget(@ForAll("values") String value) throws IOException {
-        String quoted = "\""
-                + value.codePoints()
-                        .mapToObj(c -> c > 0x20 && c < 0x7f && c != '"' && c != '\\'
-                                ? Character.toString(c)
-                                : "\\U%08x".formatted(c))
-                        .reduce("", String::concat)
-                + "\"";
-        for (String name : List.of("ansible_host", "ansible_user", "ansible_ssh_private_key_file", "ansible_port")) {
-            Path file = Files.writeString(
-                    Files.createTempDirectory("inv").resolve("h.yml"),
-                    "all: {hosts: {p: {" + name + ": " + quoted + "}}}");
-            try {
-                Inventory.load(List.of(file.toString())).hosts().forEach(host -> {
-                    var target = host.target(Login.NONE);
-                    for (String field : List.of(
-                            target.name(),
-                            target.host(),
-                            target.user().orElse(""),
-                            target.privateKey().map(Path::toString).orElse(""))) {
-                        assertThat(field).doesNotStartWith("-").doesNotContainPattern("\\p{Cntrl}|\u202e|\u2028");
-                    }
-                });
-            } catch (ProblemsException e) {
-                assertThat(e.getMessage()).doesNotContainPattern("[\\p{Cntrl}&&[^\n]]");
-            } finally {
-                Files.delete(file);
-                Files.delete(file.getParent());
-            }
-        }
-    }
-
-    @Provide
-    Arbitrary<String> values() {
-        return Arbitraries.oneOf(
-                Arbitraries.strings().ofMaxLength(20),
-                Arbitraries.of("-", "a", "~", "/", ".", "\n", "\u001b", "\u202e", "$(", "`", "1", " ", "\u2028", ":")
-                        .list()
-                        .ofMaxSize(6)
-                        .map(list -> String.join("", list)));
-    }
-
-    @Property(tries = 300)
-    void noTextThrowsAnythingButProblems(@ForAll("texts") String text) throws IOException {
-        Path temporary = Files.createTempDirectory("inv");
-        try {
-            for (String name : List.of("h.ini", "h.yml", "h.json", "h")) {
-                Path file = Files.writeString(temporary.resolve(name), text);
+    @Test
+    void noValueBringsControlCharactersOrALeadingDashIntoATarget() {
+        Property.tries(500).forAll(values(), value -> {
+            String quoted = "\""
+                    + value.codePoints()
+                            .mapToObj(c -> c > 0x20 && c < 0x7f && c != '"' && c != '\\'
+                                    ? Character.toString(c)
+                                    : "\\U%08x".formatted(c))
+                            .reduce("", String::concat)
+                    + "\"";
+            for (String name :
+                    List.of("ansible_host", "ansible_user", "ansible_ssh_private_key_file", "ansible_port")) {
+                Path file = Files.writeString(
+                        Files.createTempDirectory("inv").resolve("h.yml"),
+                        "all: {hosts: {p: {" + name + ": " + quoted + "}}}");
                 try {
-                    assertThat(Inventory.load(List.of(file.toString())).graph()).startsWith("@all:");
+                    Inventory.load(List.of(file.toString())).hosts().forEach(host -> {
+                        var target = host.target(Login.NONE);
+                        for (String field : List.of(
+                                target.name(),
+                                target.host(),
+                                target.user().orElse(""),
+                                target.privateKey().map(Path::toString).orElse(""))) {
+                            assertThat(field).doesNotStartWith("-").doesNotContainPattern("\\p{Cntrl}|\u202e|\u2028");
+                        }
+                    });
                 } catch (ProblemsException e) {
-                    assertThat(e.problems()).isNotEmpty();
+                    assertThat(e.getMessage()).doesNotContainPattern("[\\p{Cntrl}&&[^\n]]");
+                } finally {
+                    Files.delete(file);
+                    Files.delete(file.getParent());
                 }
-                Files.delete(file);
             }
-        } finally {
-            Files.delete(temporary);
-        }
+        });
     }
 
-    @Provide
-    Arbitrary<String> texts() {
-        return Arbitraries.of(
+    private static Gen<String> values() {
+        return Gen.oneOf(
+                Gen.text(20),
+                Gen.of("-", "a", "~", "/", ".", "\n", "\u001b", "\u202e", "$(", "`", "1", " ", "\u2028", ":")
+                        .joined(0, 6));
+    }
+
+    @Test
+    void noTextThrowsAnythingButProblems() {
+        Property.tries(300).forAll(texts(), text -> {
+            Path temporary = Files.createTempDirectory("inv");
+            try {
+                for (String name : List.of("h.ini", "h.yml", "h.json", "h")) {
+                    Path file = Files.writeString(temporary.resolve(name), text);
+                    try {
+                        assertThat(Inventory.load(List.of(file.toString())).graph())
+                                .startsWith("@all:");
+                    } catch (ProblemsException e) {
+                        assertThat(e.problems()).isNotEmpty();
+                    }
+                    Files.delete(file);
+                }
+            } finally {
+                Files.delete(temporary);
+            }
+        });
+    }
+
+    private static Gen<String> texts() {
+        return Gen.of(
                         "a",
                         "b",
                         "[",
@@ -225,9 +224,7 @@ final class MistakesTest {
                         "_meta: ",
                         "::1",
                         "~")
-                .list()
-                .ofMaxSize(30)
-                .map(list -> String.join("", list));
+                .joined(0, 30);
     }
 
     @Test

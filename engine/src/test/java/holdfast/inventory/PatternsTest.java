@@ -5,17 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.problem.Problem;
 import holdfast.problem.Problems;
 import holdfast.problem.Where;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Combinators;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,53 +94,55 @@ final class PatternsTest {
 
     record Term(char sign, String group) {}
 
-    @Property
-    void theAlgebraIsThatOfSets(@ForAll("terms") List<Term> terms) {
-        List<String> text = new ArrayList<>();
-        Set<String> model = new LinkedHashSet<>();
-        boolean union = false;
-        for (Term term : terms) {
-            text.add((term.sign() == '+' ? "" : String.valueOf(term.sign())) + term.group());
-            if (term.sign() == '+') {
-                union = true;
-                model.addAll(GROUPS.getOrDefault(term.group(), List.of()));
+    @Test
+    void theAlgebraIsThatOfSets() {
+        Property.tries(1000).forAll(terms(), terms -> {
+            List<String> text = new ArrayList<>();
+            Set<String> model = new LinkedHashSet<>();
+            boolean union = false;
+            for (Term term : terms) {
+                text.add((term.sign() == '+' ? "" : String.valueOf(term.sign())) + term.group());
+                if (term.sign() == '+') {
+                    union = true;
+                    model.addAll(GROUPS.getOrDefault(term.group(), List.of()));
+                }
             }
-        }
-        if (!union) {
-            model.addAll(HOSTS);
-        }
-        terms.stream()
-                .filter(term -> term.sign() == '&')
-                .forEach(term -> model.retainAll(GROUPS.getOrDefault(term.group(), List.of())));
-        terms.stream()
-                .filter(term -> term.sign() == '!')
-                .forEach(term -> GROUPS.getOrDefault(term.group(), List.of()).forEach(model::remove));
+            if (!union) {
+                model.addAll(HOSTS);
+            }
+            terms.stream()
+                    .filter(term -> term.sign() == '&')
+                    .forEach(term -> model.retainAll(GROUPS.getOrDefault(term.group(), List.of())));
+            terms.stream()
+                    .filter(term -> term.sign() == '!')
+                    .forEach(
+                            term -> GROUPS.getOrDefault(term.group(), List.of()).forEach(model::remove));
 
-        assertThat(patterns(new Problems()).select(String.join(":", text))).containsExactlyInAnyOrderElementsOf(model);
-        assertThat(patterns(new Problems()).select(String.join(",", text))).containsExactlyInAnyOrderElementsOf(model);
+            assertThat(patterns(new Problems()).select(String.join(":", text)))
+                    .containsExactlyInAnyOrderElementsOf(model);
+            assertThat(patterns(new Problems()).select(String.join(",", text)))
+                    .containsExactlyInAnyOrderElementsOf(model);
+        });
     }
 
-    @Provide
-    Arbitrary<List<Term>> terms() {
-        return Combinators.combine(Arbitraries.of('+', '&', '!'), Arbitraries.of("all", "prod", "eu", "canary"))
-                .as(Term::new)
-                .list()
-                .ofMinSize(1)
-                .ofMaxSize(6);
+    private static Gen<List<Term>> terms() {
+        Gen<Character> operators = Gen.chars("+&!");
+        Gen<String> groups = Gen.of("all", "prod", "eu", "canary");
+        return operators
+                .flatMap(operator -> groups.map(group -> new Term(operator, group)))
+                .list(1, 6);
     }
 
-    @Property
-    void noPatternThrows(@ForAll("patternish") String pattern) {
-        assertThat(HOSTS).containsAll(patterns(new Problems()).select(pattern));
+    @Test
+    void noPatternThrows() {
+        Property.tries(1000).forAll(patternish(), pattern -> {
+            assertThat(HOSTS).containsAll(patterns(new Problems()).select(pattern));
+        });
     }
 
-    @Provide
-    Arbitrary<String> patternish() {
-        return Arbitraries.of(
-                        "a", "1", "*", "?", "[", "]", "!", "&", "~", ":", ",", "-", "^", "\\", "(", "prod", " ", "@")
-                .list()
-                .ofMaxSize(12)
-                .map(list -> String.join("", list));
+    private static Gen<String> patternish() {
+        return Gen.of("a", "1", "*", "?", "[", "]", "!", "&", "~", ":", ",", "-", "^", "\\", "(", "prod", " ", "@")
+                .joined(0, 12);
     }
 
     @Test

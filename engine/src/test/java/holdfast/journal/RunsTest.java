@@ -3,6 +3,8 @@ package holdfast.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import holdfast.text.Digests;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -22,9 +24,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -274,38 +273,38 @@ final class RunsTest {
     // ------------------------------------------------------------------ believing
 
     /** At the last line feed it looks like a torn line; everywhere else it is told. */
-    @Property(tries = 300)
-    void aChangedByteIsFound(
-            @ForAll @IntRange(max = 1_000_000) int position, @ForAll @IntRange(min = 1, max = 255) int by)
-            throws IOException, JournalException {
-        Path directory = Files.createTempDirectory("holdfast-runs-");
-        try {
-            Runs runs = new Runs(directory.resolve("runs"));
-            write(runs, ID, everyKind());
-            Path file = runs.directory().resolve(ID).resolve("journal.jsonl");
-            byte[] bytes = Files.readAllBytes(file);
-            int at = position % bytes.length;
-            bytes[at] ^= (byte) by;
-            Files.write(file, bytes);
-            if (at == bytes.length - 1) {
-                assertThat(runs.read(ID).torn()).isTrue();
-                return;
-            }
-            long line = 1
-                    + new String(bytes, 0, at, StandardCharsets.ISO_8859_1)
-                            .chars()
-                            .filter(one -> one == '\n')
-                            .count();
-            assertThatThrownBy(() -> runs.read(ID))
-                    .isInstanceOf(JournalException.class)
-                    .hasMessageContaining("line %d, cannot be believed".formatted(line));
-        } finally {
-            try (Stream<Path> all = Files.walk(directory)) {
-                for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
+    @Test
+    void aChangedByteIsFound() {
+        Property.tries(300).forAll(Gen.ints(0, 1_000_000), Gen.ints(1, 255), (position, by) -> {
+            Path directory = Files.createTempDirectory("holdfast-runs-");
+            try {
+                Runs runs = new Runs(directory.resolve("runs"));
+                write(runs, ID, everyKind());
+                Path file = runs.directory().resolve(ID).resolve("journal.jsonl");
+                byte[] bytes = Files.readAllBytes(file);
+                int at = position % bytes.length;
+                bytes[at] ^= by.byteValue();
+                Files.write(file, bytes);
+                if (at == bytes.length - 1) {
+                    assertThat(runs.read(ID).torn()).isTrue();
+                    return;
+                }
+                long line = 1
+                        + new String(bytes, 0, at, StandardCharsets.ISO_8859_1)
+                                .chars()
+                                .filter(one -> one == '\n')
+                                .count();
+                assertThatThrownBy(() -> runs.read(ID))
+                        .isInstanceOf(JournalException.class)
+                        .hasMessageContaining("line %d, cannot be believed".formatted(line));
+            } finally {
+                try (Stream<Path> all = Files.walk(directory)) {
+                    for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+                        Files.delete(path);
+                    }
                 }
             }
-        }
+        });
     }
 
     @Test

@@ -3,10 +3,10 @@ package holdfast.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class HostKeyTest {
@@ -45,9 +45,11 @@ class HostKeyTest {
         assertThatThrownBy(() -> new HostKey("ssh-rsa", "AAAA")).isInstanceOf(IllegalArgumentException.class);
     }
 
-    @Property(tries = 300)
-    void anyWordsAreLookedAtWithoutTrouble(@ForAll String type, @ForAll String base64) {
-        assertThat(HostKey.of(type, base64)).isEmpty();
-        assertThat(HostKey.of("ssh-rsa", base64)).isEmpty();
+    @Test
+    void anyWordsAreLookedAtWithoutTrouble() {
+        Property.tries(300).forAll(Gen.text(), Gen.text(), (type, base64) -> {
+            assertThat(HostKey.of(type, base64)).isEmpty();
+            assertThat(HostKey.of("ssh-rsa", base64)).isEmpty();
+        });
     }
 }

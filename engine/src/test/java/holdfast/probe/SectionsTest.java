@@ -3,12 +3,12 @@ package holdfast.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.testkit.Answers;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 final class SectionsTest {
@@ -76,9 +76,12 @@ final class SectionsTest {
                 .isEqualTo(Reading.known("true one"));
     }
 
-    @Property
-    void noTextThrows(@ForAll String text) {
-        assertThat(Sections.parse(text)).isNotNull();
-        assertThat(Sections.parse("#: a\n" + text + "\n#= 0\n").section("a")).isPresent();
+    @Test
+    void noTextThrows() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            assertThat(Sections.parse(text)).isNotNull();
+            assertThat(Sections.parse("#: a\n" + text + "\n#= 0\n").section("a"))
+                    .isPresent();
+        });
     }
 }

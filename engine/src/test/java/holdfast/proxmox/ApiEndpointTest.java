@@ -6,7 +6,9 @@ import holdfast.probe.Reading;
 import holdfast.probe.Sections;
 import holdfast.testkit.ApiAnswer;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.Gen;
 import holdfast.testkit.Pem;
+import holdfast.testkit.Property;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,8 +19,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -205,12 +205,15 @@ final class ApiEndpointTest {
         }
     }
 
-    @Property
-    void noTextThrows(@ForAll String text) {
-        assertThat(ApiEndpoint.probe(8006).read(new FakeSource().answers("proxmox.api-endpoint", text)))
-                .isNotNull();
-        assertThat(ApiEndpoint.probe(8006)
-                        .read(new FakeSource().answers("proxmox.api-endpoint", "#: listeners\n" + text + "\n#= 0\n")))
-                .isNotNull();
+    @Test
+    void noTextThrows() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            assertThat(ApiEndpoint.probe(8006).read(new FakeSource().answers("proxmox.api-endpoint", text)))
+                    .isNotNull();
+            assertThat(ApiEndpoint.probe(8006)
+                            .read(new FakeSource()
+                                    .answers("proxmox.api-endpoint", "#: listeners\n" + text + "\n#= 0\n")))
+                    .isNotNull();
+        });
     }
 }

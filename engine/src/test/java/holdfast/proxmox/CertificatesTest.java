@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.probe.Reading;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import holdfast.testkit.Transcripts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -125,10 +125,12 @@ final class CertificatesTest {
                 .hasSize(10);
     }
 
-    @Property
-    void noTextThrows(@ForAll String text) {
-        assertThat(Certificates.parse("-----BEGIN CERTIFICATE-----\n" + text + "\n-----END CERTIFICATE-----\n"))
-                .isEmpty();
+    @Test
+    void noTextThrows() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            assertThat(Certificates.parse("-----BEGIN CERTIFICATE-----\n" + text + "\n-----END CERTIFICATE-----\n"))
+                    .isEmpty();
+        });
     }
 
     // ------------------------------------------------------------------ the probe

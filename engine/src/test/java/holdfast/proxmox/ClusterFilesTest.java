@@ -9,15 +9,15 @@ import holdfast.probe.Perl;
 import holdfast.probe.Reading;
 import holdfast.probe.Sections;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.Gen;
 import holdfast.testkit.Pem;
+import holdfast.testkit.Property;
 import holdfast.testkit.Transcripts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,14 +106,16 @@ final class ClusterFilesTest {
                 .isEqualTo(Reading.unknown("/etc/pve: /etc/pve is not mounted: pve-cluster does not run"));
     }
 
-    @Property
-    void noTextThrows(@ForAll String text) {
-        assertThat(read(section("vmlist", text)
-                                + section("manager", text)
-                                + section("agents", text)
-                                + section("authority", text))
-                        .guests())
-                .isInstanceOf(Reading.Unknown.class);
+    @Test
+    void noTextThrows() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            assertThat(read(section("vmlist", text)
+                                    + section("manager", text)
+                                    + section("agents", text)
+                                    + section("authority", text))
+                            .guests())
+                    .isInstanceOf(Reading.Unknown.class);
+        });
     }
 
     // ------------------------------------------------------------------ the command, under a real shell

@@ -3,11 +3,11 @@ package holdfast.proxmox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 final class CorosyncConfTest {
@@ -161,13 +161,15 @@ final class CorosyncConfTest {
         }
     }
 
-    @Property
-    void noTextThrowsAnythingElse(@ForAll String text) {
-        try {
-            assertThat(CorosyncConf.parse(text).nodes()).isNotNull();
-        } catch (IllegalArgumentException e) {
-            assertThat(e.getMessage()).contains("corosync.conf");
-        }
+    @Test
+    void noTextThrowsAnythingElse() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            try {
+                assertThat(CorosyncConf.parse(text).nodes()).isNotNull();
+            } catch (IllegalArgumentException e) {
+                assertThat(e.getMessage()).contains("corosync.conf");
+            }
+        });
     }
 
     @Test

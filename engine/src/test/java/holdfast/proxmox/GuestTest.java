@@ -3,10 +3,10 @@ package holdfast.proxmox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -105,19 +105,23 @@ final class GuestTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    @Property
-    void noTextThrowsAnythingElse(@ForAll String text) {
-        assertThatThrownBy(() -> Guest.list(text)).isInstanceOf(IllegalArgumentException.class);
+    @Test
+    void noTextThrowsAnythingElse() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            assertThatThrownBy(() -> Guest.list(text)).isInstanceOf(IllegalArgumentException.class);
+        });
     }
 
-    @Property
-    void aChangedByteNeverThrowsAnythingElse(@ForAll int position, @ForAll char replacement) {
-        int at = Math.floorMod(position, VMLIST.length());
-        try {
-            assertThat(Guest.list(VMLIST.substring(0, at) + replacement + VMLIST.substring(at + 1)))
-                    .hasSizeLessThanOrEqualTo(3);
-        } catch (IllegalArgumentException e) {
-            assertThat(e.getMessage()).isNotBlank();
-        }
+    @Test
+    void aChangedByteNeverThrowsAnythingElse() {
+        Property.tries(1000).forAll(Gen.ints(), Gen.chars(), (position, replacement) -> {
+            int at = Math.floorMod(position, VMLIST.length());
+            try {
+                assertThat(Guest.list(VMLIST.substring(0, at) + replacement + VMLIST.substring(at + 1)))
+                        .hasSizeLessThanOrEqualTo(3);
+            } catch (IllegalArgumentException e) {
+                assertThat(e.getMessage()).isNotBlank();
+            }
+        });
     }
 }

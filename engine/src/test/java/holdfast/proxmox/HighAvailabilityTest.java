@@ -3,9 +3,9 @@ package holdfast.proxmox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.Optional;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -104,13 +104,15 @@ final class HighAvailabilityTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    @Property
-    void noTextThrowsAnythingElse(@ForAll String manager, @ForAll String agents) {
-        try {
-            assertThat(HighAvailability.of(Optional.of(manager), agents).services())
-                    .isEmpty();
-        } catch (IllegalArgumentException e) {
-            assertThat(e.getMessage()).contains("is not a JSON object");
-        }
+    @Test
+    void noTextThrowsAnythingElse() {
+        Property.tries(1000).forAll(Gen.text(), Gen.text(), (manager, agents) -> {
+            try {
+                assertThat(HighAvailability.of(Optional.of(manager), agents).services())
+                        .isEmpty();
+            } catch (IllegalArgumentException e) {
+                assertThat(e.getMessage()).contains("is not a JSON object");
+            }
+        });
     }
 }

@@ -3,10 +3,10 @@ package holdfast.proxmox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import holdfast.testkit.Transcripts;
 import java.util.Map;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,24 +78,28 @@ final class LinksTest {
         }
     }
 
-    @Property
-    void noTextThrowsAnythingElse(@ForAll String text) {
-        try {
-            assertThat(Links.parse(text).links()).isNotEmpty();
-        } catch (IllegalArgumentException e) {
-            assertThat(e.getMessage()).startsWith("corosync-cfgtool");
-        }
+    @Test
+    void noTextThrowsAnythingElse() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            try {
+                assertThat(Links.parse(text).links()).isNotEmpty();
+            } catch (IllegalArgumentException e) {
+                assertThat(e.getMessage()).startsWith("corosync-cfgtool");
+            }
+        });
     }
 
-    @Property
-    void aChangedByteNeverThrowsAnythingElse(@ForAll int position, @ForAll char replacement) {
-        int at = Math.floorMod(position, TWO.length());
-        try {
-            assertThat(Links.parse(TWO.substring(0, at) + replacement + TWO.substring(at + 1))
-                            .reaching(3))
-                    .isLessThanOrEqualTo(2);
-        } catch (IllegalArgumentException e) {
-            assertThat(e.getMessage()).startsWith("corosync-cfgtool");
-        }
+    @Test
+    void aChangedByteNeverThrowsAnythingElse() {
+        Property.tries(1000).forAll(Gen.ints(), Gen.chars(), (position, replacement) -> {
+            int at = Math.floorMod(position, TWO.length());
+            try {
+                assertThat(Links.parse(TWO.substring(0, at) + replacement + TWO.substring(at + 1))
+                                .reaching(3))
+                        .isLessThanOrEqualTo(2);
+            } catch (IllegalArgumentException e) {
+                assertThat(e.getMessage()).startsWith("corosync-cfgtool");
+            }
+        });
     }
 }

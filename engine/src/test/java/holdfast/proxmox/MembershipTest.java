@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import holdfast.probe.Reading;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import holdfast.testkit.Transcripts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 final class MembershipTest {
@@ -113,13 +113,15 @@ final class MembershipTest {
         }
     }
 
-    @Property
-    void noTextIsQuorateByChanceOrThrowsAnythingElse(@ForAll String text) {
-        try {
-            assertThat(Membership.Members.parse(text).quorate()).isFalse();
-        } catch (IllegalArgumentException e) {
-            assertThat(e.getMessage()).isNotBlank();
-        }
+    @Test
+    void noTextIsQuorateByChanceOrThrowsAnythingElse() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            try {
+                assertThat(Membership.Members.parse(text).quorate()).isFalse();
+            } catch (IllegalArgumentException e) {
+                assertThat(e.getMessage()).isNotBlank();
+            }
+        });
     }
 
     // ------------------------------------------------------------------ both files together

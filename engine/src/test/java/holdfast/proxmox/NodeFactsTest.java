@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.probe.Reading;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.Map;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 final class NodeFactsTest {
@@ -83,8 +83,10 @@ final class NodeFactsTest {
         }
     }
 
-    @Property
-    void noTextThrows(@ForAll String text) {
-        assertThat(read(text)).isNotNull();
+    @Test
+    void noTextThrows() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            assertThat(read(text)).isNotNull();
+        });
     }
 }

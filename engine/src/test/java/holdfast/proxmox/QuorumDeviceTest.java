@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.probe.Reading;
 import holdfast.probe.Sections;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import holdfast.testkit.Transcripts;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,9 +72,11 @@ final class QuorumDeviceTest {
         }
     }
 
-    @Property
-    void noTextIsConnectedByChanceOrThrows(@ForAll String text) {
-        assertThat(read(text, 0) instanceof Reading.Known<QuorumDevice>(var device) && device.connected())
-                .isFalse();
+    @Test
+    void noTextIsConnectedByChanceOrThrows() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            assertThat(read(text, 0) instanceof Reading.Known<QuorumDevice>(var device) && device.connected())
+                    .isFalse();
+        });
     }
 }

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import holdfast.probe.Output;
 import holdfast.probe.Reading;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import holdfast.testkit.Transcripts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 final class QuorumTest {
@@ -117,24 +117,28 @@ final class QuorumTest {
         }
     }
 
-    @Property
-    void noTextIsQuorateByChanceOrThrowsAnythingElse(@ForAll String text) {
-        try {
-            assertThat(Quorum.parse(text).quorate()).isFalse();
-        } catch (IllegalArgumentException e) {
-            assertThat(e).hasMessageNotContaining("null");
-        }
+    @Test
+    void noTextIsQuorateByChanceOrThrowsAnythingElse() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            try {
+                assertThat(Quorum.parse(text).quorate()).isFalse();
+            } catch (IllegalArgumentException e) {
+                assertThat(e).hasMessageNotContaining("null");
+            }
+        });
     }
 
-    @Property
-    void aChangedByteNeverThrowsAnythingElse(@ForAll int position, @ForAll char replacement) {
-        int at = Math.floorMod(position, PVE8.length());
-        String spoilt = PVE8.substring(0, at) + replacement + PVE8.substring(at + 1);
-        try {
-            assertThat(Quorum.parse(spoilt)).isNotNull();
-        } catch (IllegalArgumentException e) {
-            assertThat(e.getMessage()).isNotBlank();
-        }
+    @Test
+    void aChangedByteNeverThrowsAnythingElse() {
+        Property.tries(1000).forAll(Gen.ints(), Gen.chars(), (position, replacement) -> {
+            int at = Math.floorMod(position, PVE8.length());
+            String spoilt = PVE8.substring(0, at) + replacement + PVE8.substring(at + 1);
+            try {
+                assertThat(Quorum.parse(spoilt)).isNotNull();
+            } catch (IllegalArgumentException e) {
+                assertThat(e.getMessage()).isNotBlank();
+            }
+        });
     }
 
     private static final String TWO = """

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.probe.Reading;
 import holdfast.probe.Sections;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import holdfast.testkit.Transcripts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalInt;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,30 +107,35 @@ final class RunningCorosyncTest {
         }
     }
 
-    @Property
-    void noTextThrowsAnythingElse(@ForAll String text) {
-        for (String map : new String[] {text, map("device-ffsplit") + text, text + map("device-ffsplit")}) {
+    @Test
+    void noTextThrowsAnythingElse() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            for (String map : new String[] {text, map("device-ffsplit") + text, text + map("device-ffsplit")}) {
+                try {
+                    assertThat(RunningCorosync.Settings.parse(map).conf().nodes())
+                            .isNotEmpty();
+                } catch (IllegalArgumentException e) {
+                    assertThat(e.getMessage()).contains("corosync");
+                }
+            }
+        });
+    }
+
+    @Test
+    void noValueThrowsAnythingElse() {
+        Property.tries(1000).forAll(Gen.ints(), Gen.text(), (line, value) -> {
+            String[] lines = map("last-man-standing").split("\n", -1);
+            int at = Math.floorMod(line, lines.length - 1);
+            lines[at] = lines[at].replaceFirst(" = .*", "") + " = " + value;
             try {
-                assertThat(RunningCorosync.Settings.parse(map).conf().nodes()).isNotEmpty();
+                assertThat(RunningCorosync.Settings.parse(String.join("\n", lines))
+                                .conf()
+                                .nodes())
+                        .isNotEmpty();
             } catch (IllegalArgumentException e) {
                 assertThat(e.getMessage()).contains("corosync");
             }
-        }
-    }
-
-    @Property
-    void noValueThrowsAnythingElse(@ForAll int line, @ForAll String value) {
-        String[] lines = map("last-man-standing").split("\n", -1);
-        int at = Math.floorMod(line, lines.length - 1);
-        lines[at] = lines[at].replaceFirst(" = .*", "") + " = " + value;
-        try {
-            assertThat(RunningCorosync.Settings.parse(String.join("\n", lines))
-                            .conf()
-                            .nodes())
-                    .isNotEmpty();
-        } catch (IllegalArgumentException e) {
-            assertThat(e.getMessage()).contains("corosync");
-        }
+        });
     }
 
     // ------------------------------------------------------------------ the parts of the probe

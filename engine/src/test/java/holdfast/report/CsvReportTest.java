@@ -3,14 +3,11 @@ package holdfast.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.result.Finding;
+import holdfast.testkit.Property;
 import holdfast.text.Clean;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.List;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
@@ -18,11 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** The table, read by an independent parser of RFC 4180. */
 final class CsvReportTest {
-
-    @Provide
-    Arbitrary<Hostile.Said> said() {
-        return Hostile.said();
-    }
 
     @Test
     void thereIsALinePerFindingInTheRunsOrder() throws Exception {
@@ -54,19 +46,21 @@ final class CsvReportTest {
                         org.assertj.core.groups.Tuple.tuple("waived", "2027-01-31", "false"));
     }
 
-    @Property(tries = 150)
-    void everyCellIsReadAsItsCleanedTextAndNoneIsAFormula(@ForAll("said") Hostile.Said evil) throws Exception {
-        List<CSVRecord> lines = read(ReportSamples.saying(evil.text()));
-        assertThat(lines).hasSize(2 * Finding.Status.values().length + 1);
-        String clean = Clean.line(evil.text(), 4000);
-        for (CSVRecord line : lines) {
-            assertThat(line.size()).isEqualTo(CsvReport.COLUMNS.size());
-            assertThat(line.get("run")).isIn(clean, "'" + clean);
-            for (String cell : line) {
-                assertThat(cell.strip()).doesNotMatch("(?s)[=+@\\t\\r\uff1d\uff0b\uff0d\uff20-].*");
-                assertThat(cell.chars()).noneMatch(c -> c < ' ');
+    @Test
+    void everyCellIsReadAsItsCleanedTextAndNoneIsAFormula() {
+        Property.tries(150).forAll(Hostile.said(), evil -> {
+            List<CSVRecord> lines = read(ReportSamples.saying(evil.text()));
+            assertThat(lines).hasSize(2 * Finding.Status.values().length + 1);
+            String clean = Clean.line(evil.text(), 4000);
+            for (CSVRecord line : lines) {
+                assertThat(line.size()).isEqualTo(CsvReport.COLUMNS.size());
+                assertThat(line.get("run")).isIn(clean, "'" + clean);
+                for (String cell : line) {
+                    assertThat(cell.strip()).doesNotMatch("(?s)[=+@\\t\\r\uff1d\uff0b\uff0d\uff20-].*");
+                    assertThat(cell.chars()).noneMatch(c -> c < ' ');
+                }
             }
-        }
+        });
     }
 
     private static List<CSVRecord> read(Reported reported) throws IOException {

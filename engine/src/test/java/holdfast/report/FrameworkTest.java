@@ -2,9 +2,9 @@ package holdfast.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,17 +39,21 @@ class FrameworkTest {
                 .containsExactly("5.1", "5.1.3", "5.1.20", "5.2", "5.10", "12", "Access", "Firewall");
     }
 
-    @Property
-    void whateverItIsItHasANameAndLosesNoText(@ForAll String reference) {
-        Framework framework = Framework.of(reference);
-        assertThat(framework.name()).isNotEmpty();
-        assertThat(reference).contains(framework.section());
+    @Test
+    void whateverItIsItHasANameAndLosesNoText() {
+        Property.tries(1000).forAll(Gen.text(), reference -> {
+            Framework framework = Framework.of(reference);
+            assertThat(framework.name()).isNotEmpty();
+            assertThat(reference).contains(framework.section());
+        });
     }
 
-    @Property
-    void sectionsHaveAnOrder(@ForAll String one, @ForAll String other) {
-        assertThat(Integer.signum(Framework.compareSections(one, other)))
-                .isEqualTo(-Integer.signum(Framework.compareSections(other, one)));
-        assertThat(Framework.compareSections(one, one)).isZero();
+    @Test
+    void sectionsHaveAnOrder() {
+        Property.tries(1000).forAll(Gen.text(), Gen.text(), (one, other) -> {
+            assertThat(Integer.signum(Framework.compareSections(one, other)))
+                    .isEqualTo(-Integer.signum(Framework.compareSections(other, one)));
+            assertThat(Framework.compareSections(one, one)).isZero();
+        });
     }
 }

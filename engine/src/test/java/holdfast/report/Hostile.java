@@ -1,8 +1,7 @@
 package holdfast.report;
 
+import holdfast.testkit.Gen;
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
 
 /** What a hostile node, or a careless colleague, may say: what formats give a meaning to, and any characters at all. */
 final class Hostile {
@@ -78,10 +77,10 @@ final class Hostile {
     private Hostile() {}
 
     /** One in every two is made of fragments that formats give a meaning to. */
-    static Arbitrary<Said> said() {
-        Arbitrary<String> pieces = Arbitraries.of(FRAGMENTS).list().ofMaxSize(5).map(list -> String.join("", list));
-        Arbitrary<String> any = Arbitraries.strings().all().ofMaxLength(40);
-        return Arbitraries.oneOf(pieces, any, any.flatMap(one -> pieces.map(two -> one + two)))
+    static Gen<Said> said() {
+        Gen<String> pieces = Gen.from(FRAGMENTS).joined(0, 5);
+        Gen<String> any = Gen.text(40);
+        return Gen.oneOf(pieces, any, any.flatMap(one -> pieces.map(two -> one + two)))
                 .map(Said::new);
     }
 

@@ -3,17 +3,14 @@ package holdfast.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.result.Finding;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import holdfast.text.Clean;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Attribute;
 import org.jsoup.nodes.Document;
@@ -40,9 +37,8 @@ class HtmlReportTest {
         return Jsoup.parse(ReportFormat.HTML.render(reported));
     }
 
-    @Provide
-    Arbitrary<String> hostile() {
-        Arbitrary<String> pieces = Arbitraries.of(
+    private static Gen<String> hostile() {
+        Gen<String> pieces = Gen.of(
                 "<script>alert(1)</script>",
                 "</style>",
                 "</script>",
@@ -68,44 +64,44 @@ class HtmlReportTest {
                 "javascript:alert(1)",
                 "سلام",
                 "z\u0300\u0301\u0302");
-        return Arbitraries.frequencyOf(
-                net.jqwik.api.Tuple.of(
-                        3, pieces.list().ofMinSize(1).ofMaxSize(6).map(list -> String.join("", list))),
-                net.jqwik.api.Tuple.of(2, Arbitraries.strings().ofMaxLength(200)));
+        Gen<String> markup = pieces.joined(1, 6);
+        return Gen.oneOf(markup, markup, markup, Gen.text(200), Gen.text(200));
     }
 
-    @Property(tries = 150)
-    void nothingThatANodeOrAPersonSaysBecomesMarkup(@ForAll("hostile") String evil) {
-        Document page = page(ReportSamples.saying(evil));
-        assertThat(page.select("script")).hasSize(1);
-        assertThat(page.select("style")).hasSize(1);
-        for (Element element : page.getAllElements()) {
-            assertThat(ELEMENTS).contains(element.tagName());
-            for (Attribute attribute : element.attributes()) {
-                assertThat(ATTRIBUTES).contains(attribute.getKey().toLowerCase(Locale.ROOT));
-                if (attribute.getKey().equals("href")) {
-                    assertThat(attribute.getValue()).matches("#[a-z]+\\d*");
-                }
-                if (attribute.getKey().equals("class") || attribute.getKey().equals("id")) {
-                    assertThat(attribute.getValue()).matches("[a-z0-9 -]+");
+    @Test
+    void nothingThatANodeOrAPersonSaysBecomesMarkup() {
+        Property.tries(150).forAll(hostile(), evil -> {
+            Document page = page(ReportSamples.saying(evil));
+            assertThat(page.select("script")).hasSize(1);
+            assertThat(page.select("style")).hasSize(1);
+            for (Element element : page.getAllElements()) {
+                assertThat(ELEMENTS).contains(element.tagName());
+                for (Attribute attribute : element.attributes()) {
+                    assertThat(ATTRIBUTES).contains(attribute.getKey().toLowerCase(Locale.ROOT));
+                    if (attribute.getKey().equals("href")) {
+                        assertThat(attribute.getValue()).matches("#[a-z]+\\d*");
+                    }
+                    if (attribute.getKey().equals("class") || attribute.getKey().equals("id")) {
+                        assertThat(attribute.getValue()).matches("[a-z0-9 -]+");
+                    }
                 }
             }
-        }
-        String clean = Clean.line(evil, 1000);
-        assertThat(page.select("#findings .message").stream().map(Element::wholeText))
-                .isNotEmpty()
-                .allMatch(clean::equals);
-        assertThat(page.select("#findings ul.code li").stream().map(Element::wholeText))
-                .isNotEmpty()
-                .allMatch(clean::equals);
-        assertThat(page.select("#findings .step").stream().map(Element::wholeText))
-                .isNotEmpty()
-                .allMatch(Clean.block(evil)::equals);
-        assertThat(page.select("#findings .waiver bdi").stream().map(Element::wholeText))
-                .isNotEmpty()
-                .allMatch(clean::equals);
-        assertThat(page.select(".silent span:last-child").stream().map(Element::wholeText))
-                .containsExactly(clean);
+            String clean = Clean.line(evil, 1000);
+            assertThat(page.select("#findings .message").stream().map(Element::wholeText))
+                    .isNotEmpty()
+                    .allMatch(clean::equals);
+            assertThat(page.select("#findings ul.code li").stream().map(Element::wholeText))
+                    .isNotEmpty()
+                    .allMatch(Clean.line(evil, 400)::equals);
+            assertThat(page.select("#findings .step").stream().map(Element::wholeText))
+                    .isNotEmpty()
+                    .allMatch(Clean.block(evil)::equals);
+            assertThat(page.select("#findings .waiver bdi").stream().map(Element::wholeText))
+                    .isNotEmpty()
+                    .allMatch(Clean.line(evil, 300)::equals);
+            assertThat(page.select(".silent span:last-child").stream().map(Element::wholeText))
+                    .containsExactly(clean);
+        });
     }
 
     @Test

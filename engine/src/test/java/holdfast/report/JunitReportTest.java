@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.result.Finding;
 import holdfast.result.Run;
+import holdfast.testkit.Property;
 import java.io.ByteArrayInputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.apache.maven.plugin.surefire.log.api.NullConsoleLogger;
 import org.apache.maven.plugins.surefire.report.ReportTestCase;
 import org.apache.maven.plugins.surefire.report.ReportTestSuite;
@@ -20,11 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** The JUnit XML, read by Surefire's own parser. */
 final class JunitReportTest {
-
-    @Provide
-    Arbitrary<Hostile.Said> said() {
-        return Hostile.said();
-    }
 
     @Test
     void thereIsASuitePerNodeAndPerClusterAndACasePerCheck() throws Exception {
@@ -87,22 +79,24 @@ final class JunitReportTest {
         assertThat(unknown.getFailureMessage()).isEqualTo("unknown: port 8006 did not answer within 10 s");
     }
 
-    @Property(tries = 150)
-    void whateverNodesSayItIsReadAsItsCleanedText(@ForAll("said") Hostile.Said evil) throws Exception {
-        Reported reported = ReportSamples.saying(evil.text());
-        List<ReportTestSuite> suites = read(reported);
-        // A node, a silent one, a cluster.
-        assertThat(suites).hasSize(3);
-        assertThat(suites.get(0).getTestCases()).hasSize(Finding.Status.values().length);
-        assertThat(suites.get(1).getNumberOfErrors()).isEqualTo(1);
-        String xml = JunitReport.render(reported);
-        assertThat(xml.codePoints())
-                .as("XML 1.0, section 2.2")
-                .allMatch(c -> c == '\t'
-                        || c == '\n'
-                        || (c >= 0x20 && c <= 0xd7ff)
-                        || (c >= 0xe000 && c != 0xfffe && c != 0xffff));
-        assertThat(JunitReport.render(ReportSamples.saying(evil.text()))).isEqualTo(xml);
+    @Test
+    void whateverNodesSayItIsReadAsItsCleanedText() {
+        Property.tries(150).forAll(Hostile.said(), evil -> {
+            Reported reported = ReportSamples.saying(evil.text());
+            List<ReportTestSuite> suites = read(reported);
+            // A node, a silent one, a cluster.
+            assertThat(suites).hasSize(3);
+            assertThat(suites.get(0).getTestCases()).hasSize(Finding.Status.values().length);
+            assertThat(suites.get(1).getNumberOfErrors()).isEqualTo(1);
+            String xml = JunitReport.render(reported);
+            assertThat(xml.codePoints())
+                    .as("XML 1.0, section 2.2")
+                    .allMatch(c -> c == '\t'
+                            || c == '\n'
+                            || (c >= 0x20 && c <= 0xd7ff)
+                            || (c >= 0xe000 && c != 0xfffe && c != 0xffff));
+            assertThat(JunitReport.render(ReportSamples.saying(evil.text()))).isEqualTo(xml);
+        });
     }
 
     private static ReportTestCase one(List<ReportTestSuite> suites, String suite, String check) {

@@ -3,11 +3,8 @@ package holdfast.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.result.Finding;
+import holdfast.testkit.Property;
 import java.util.List;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.commonmark.ext.autolink.AutolinkExtension;
 import org.commonmark.ext.gfm.tables.TableBlock;
 import org.commonmark.ext.gfm.tables.TableBody;
@@ -34,11 +31,6 @@ final class MarkdownReportTest {
     private static final Parser PARSER = Parser.builder()
             .extensions(List.of(TablesExtension.create(), AutolinkExtension.create()))
             .build();
-
-    @Provide
-    Arbitrary<Hostile.Said> said() {
-        return Hostile.said();
-    }
 
     @Test
     void itSaysWhatFailsTheWorstFirst() {
@@ -82,34 +74,38 @@ final class MarkdownReportTest {
         assertThat(text).contains("\n%d more left out".formatted(fleet.run().count(Finding.Status.FAIL) - shown));
     }
 
-    @Property(tries = 300)
-    void whateverNodesSayIsCodeOrWordsInItsOwnCell(@ForAll("said") Hostile.Said evil) {
-        String text = MarkdownReport.render(ReportSamples.saying(evil.text()));
-        Node document = PARSER.parse(text);
-        document.accept(new Strict());
-        assertThat(MarkdownReport.render(ReportSamples.saying(evil.text()))).isEqualTo(text);
+    @Test
+    void whateverNodesSayIsCodeOrWordsInItsOwnCell() {
+        Property.tries(300).forAll(Hostile.said(), evil -> {
+            String text = MarkdownReport.render(ReportSamples.saying(evil.text()));
+            Node document = PARSER.parse(text);
+            document.accept(new Strict());
+            assertThat(MarkdownReport.render(ReportSamples.saying(evil.text()))).isEqualTo(text);
+        });
     }
 
-    @Property(tries = 300)
-    void aTableHasTheRowsAndCellsThatWereWritten(@ForAll("said") Hostile.Said evil) {
-        String cell = MarkdownText.inline(evil.text(), 300);
-        Node document = PARSER.parse("| a | b |\n| --- | --- |\n| " + cell + " | " + cell + " |\n| x | y |\n");
-        Node body = document.getFirstChild().getFirstChild().getNext();
-        assertThat(body).isInstanceOf(TableBody.class);
-        Node row = body.getFirstChild();
-        for (Node one = row.getFirstChild(); one != null; one = one.getNext()) {
-            Node shown = one.getFirstChild();
-            String expected = holdfast.text.Clean.line(evil.text(), 300).strip();
-            if (shown == null) {
-                assertThat(expected).isEmpty();
-            } else {
-                String literal = shown instanceof Code code ? code.getLiteral() : ((Text) shown).getLiteral();
-                assertThat(literal.strip()).isEqualTo(expected.replace("\\|", "\\\u00a6"));
-                assertThat(shown.getNext()).isNull();
+    @Test
+    void aTableHasTheRowsAndCellsThatWereWritten() {
+        Property.tries(300).forAll(Hostile.said(), evil -> {
+            String cell = MarkdownText.inline(evil.text(), 300);
+            Node document = PARSER.parse("| a | b |\n| --- | --- |\n| " + cell + " | " + cell + " |\n| x | y |\n");
+            Node body = document.getFirstChild().getFirstChild().getNext();
+            assertThat(body).isInstanceOf(TableBody.class);
+            Node row = body.getFirstChild();
+            for (Node one = row.getFirstChild(); one != null; one = one.getNext()) {
+                Node shown = one.getFirstChild();
+                String expected = holdfast.text.Clean.line(evil.text(), 300).strip();
+                if (shown == null) {
+                    assertThat(expected).isEmpty();
+                } else {
+                    String literal = shown instanceof Code code ? code.getLiteral() : ((Text) shown).getLiteral();
+                    assertThat(literal.strip()).isEqualTo(expected.replace("\\|", "\\\u00a6"));
+                    assertThat(shown.getNext()).isNull();
+                }
             }
-        }
-        assertThat(row.getNext()).as("the row behind it").isNotNull();
-        assertThat(row.getNext().getNext()).isNull();
+            assertThat(row.getNext()).as("the row behind it").isNotNull();
+            assertThat(row.getNext().getNext()).isNull();
+        });
     }
 
     /** Nothing but headings, tables, lists, words and code; what is said is in code where it is more than words. */

@@ -2,11 +2,11 @@ package holdfast.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Element;
 import org.junit.jupiter.api.Test;
@@ -62,11 +62,13 @@ class MarkdownTest {
         assertThat(body("a\n```\nb").select("pre").eachText()).containsExactly("b");
     }
 
-    @Property
-    void onlyTheseElementsEverComeOfIt(@ForAll String text) {
-        Set<String> names = body(text + "\n- " + text + "\n\n```\n" + text).getAllElements().stream()
-                .map(Element::tagName)
-                .collect(Collectors.toSet());
-        assertThat(names).isSubsetOf("body", "p", "h4", "ul", "ol", "li", "code", "strong", "pre");
+    @Test
+    void onlyTheseElementsEverComeOfIt() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            Set<String> names = body(text + "\n- " + text + "\n\n```\n" + text).getAllElements().stream()
+                    .map(Element::tagName)
+                    .collect(Collectors.toSet());
+            assertThat(names).isSubsetOf("body", "p", "h4", "ul", "ol", "li", "code", "strong", "pre");
+        });
     }
 }

@@ -3,15 +3,12 @@ package holdfast.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.report.json.JsonReader;
+import holdfast.testkit.Property;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.StreamSupport;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.commonmark.node.AbstractVisitor;
 import org.commonmark.node.Document;
 import org.commonmark.node.Node;
@@ -25,11 +22,6 @@ import tools.jackson.databind.JsonNode;
 final class OscalReportTest {
 
     private static final SchemaOf SCHEMA = new SchemaOf("/schema/json/oscal-ar_schema.json");
-
-    @Provide
-    Arbitrary<Hostile.Said> said() {
-        return Hostile.said();
-    }
 
     @Test
     void everySampleIsValid() {
@@ -99,27 +91,31 @@ final class OscalReportTest {
                 .hasToString("2ed6657d-e927-568b-95e1-2665a8aea6a2");
     }
 
-    @Property(tries = 40)
-    void whateverNodesSayItIsValid(@ForAll("said") Hostile.Said evil) {
-        String json = OscalReport.render(ReportSamples.saying(evil.text()));
-        SCHEMA.accepts(json);
-        assertThat(OscalReport.render(ReportSamples.saying(evil.text()))).isEqualTo(json);
+    @Test
+    void whateverNodesSayItIsValid() {
+        Property.tries(40).forAll(Hostile.said(), evil -> {
+            String json = OscalReport.render(ReportSamples.saying(evil.text()));
+            SCHEMA.accepts(json);
+            assertThat(OscalReport.render(ReportSamples.saying(evil.text()))).isEqualTo(json);
+        });
     }
 
-    @Property(tries = 300)
-    void whateverIsSaidIsPlainTextInMarkdown(@ForAll("said") Hostile.Said evil) {
-        JsonNode metadata = JsonReader.MAPPER
-                .readTree(OscalReport.render(ReportSamples.saying(evil.text())))
-                .at("/assessment-results/metadata/title");
-        Parser.builder().build().parse(metadata.asString()).accept(new AbstractVisitor() {
-            @Override
-            protected void visitChildren(Node parent) {
-                assertThat(parent).isInstanceOfAny(Document.class, Paragraph.class, Text.class);
-                for (Node child = parent.getFirstChild(); child != null; child = child.getNext()) {
-                    assertThat(child).isInstanceOfAny(Paragraph.class, Text.class);
+    @Test
+    void whateverIsSaidIsPlainTextInMarkdown() {
+        Property.tries(300).forAll(Hostile.said(), evil -> {
+            JsonNode metadata = JsonReader.MAPPER
+                    .readTree(OscalReport.render(ReportSamples.saying(evil.text())))
+                    .at("/assessment-results/metadata/title");
+            Parser.builder().build().parse(metadata.asString()).accept(new AbstractVisitor() {
+                @Override
+                protected void visitChildren(Node parent) {
+                    assertThat(parent).isInstanceOfAny(Document.class, Paragraph.class, Text.class);
+                    for (Node child = parent.getFirstChild(); child != null; child = child.getNext()) {
+                        assertThat(child).isInstanceOfAny(Paragraph.class, Text.class);
+                    }
+                    super.visitChildren(parent);
                 }
-                super.visitChildren(parent);
-            }
+            });
         });
     }
 

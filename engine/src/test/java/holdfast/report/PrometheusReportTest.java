@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.check.Severity;
 import holdfast.result.Finding;
+import holdfast.testkit.Property;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,10 +12,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 /** The metrics, by the grammar of the text format 0.0.4; {@link NodeExporterTest} has them read by node_exporter. */
@@ -23,11 +20,6 @@ final class PrometheusReportTest {
     private static final Pattern COMMENT = Pattern.compile("# (HELP|TYPE) (holdfast_[a-z_]+) (\\S.*)");
     private static final Pattern SAMPLE = Pattern.compile(
             "(holdfast_[a-z_]+)(\\{[a-z_]+=\"(?:[^\"\\\\]|\\\\[\\\\\"n])*\"(?:,[a-z_]+=\"(?:[^\"\\\\]|\\\\[\\\\\"n])*\")*}) (-?[0-9]+(?:\\.[0-9]+)?)");
-
-    @Provide
-    Arbitrary<Hostile.Said> said() {
-        return Hostile.said();
-    }
 
     @Test
     void whatOperatorsAlertOnIsThere() {
@@ -76,11 +68,14 @@ final class PrometheusReportTest {
         assertThat(samples).hasSizeBetween((int) problems + nodes, (int) problems + nodes + clusters + 60);
     }
 
-    @Property(tries = 200)
-    void whateverIsSaidEveryLineIsOneSeriesAndNoneIsThereTwice(@ForAll("said") Hostile.Said evil) {
-        String text = PrometheusReport.render(ReportSamples.saying(evil.text()));
-        assertThat(read(text)).isNotEmpty();
-        assertThat(PrometheusReport.render(ReportSamples.saying(evil.text()))).isEqualTo(text);
+    @Test
+    void whateverIsSaidEveryLineIsOneSeriesAndNoneIsThereTwice() {
+        Property.tries(200).forAll(Hostile.said(), evil -> {
+            String text = PrometheusReport.render(ReportSamples.saying(evil.text()));
+            assertThat(read(text)).isNotEmpty();
+            assertThat(PrometheusReport.render(ReportSamples.saying(evil.text())))
+                    .isEqualTo(text);
+        });
     }
 
     /** Series and their values, each of a metric whose HELP and TYPE came once and before. */

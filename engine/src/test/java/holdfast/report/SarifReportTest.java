@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.report.json.JsonReader;
 import holdfast.result.Finding;
+import holdfast.testkit.Property;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -18,11 +15,6 @@ import tools.jackson.databind.JsonNode;
 final class SarifReportTest {
 
     private static final SchemaOf SCHEMA = new SchemaOf("/schema/sarif-schema-2.1.0.json");
-
-    @Provide
-    Arbitrary<Hostile.Said> said() {
-        return Hostile.said();
-    }
 
     @Test
     void everySampleIsValid() {
@@ -126,17 +118,19 @@ final class SarifReportTest {
                 .startsWith("pve3 could not be read (");
     }
 
-    @Property(tries = 60)
-    void whateverNodesSayItIsValidAndNoMessageHasALinkOrAPlaceholder(@ForAll("said") Hostile.Said evil) {
-        Reported reported = ReportSamples.saying(evil.text());
-        String json = SarifReport.render(reported);
-        SCHEMA.accepts(json);
-        assertThat(SarifReport.render(ReportSamples.saying(evil.text()))).isEqualTo(json);
-        for (JsonNode result : run(reported).get("results")) {
-            String message = result.at("/message/text").asString();
-            assertThat(message).doesNotContain("](").isNotBlank();
-            assertThat(message.replace("{{", "").replace("}}", "")).doesNotContain("{", "}");
-        }
+    @Test
+    void whateverNodesSayItIsValidAndNoMessageHasALinkOrAPlaceholder() {
+        Property.tries(60).forAll(Hostile.said(), evil -> {
+            Reported reported = ReportSamples.saying(evil.text());
+            String json = SarifReport.render(reported);
+            SCHEMA.accepts(json);
+            assertThat(SarifReport.render(ReportSamples.saying(evil.text()))).isEqualTo(json);
+            for (JsonNode result : run(reported).get("results")) {
+                String message = result.at("/message/text").asString();
+                assertThat(message).doesNotContain("](").isNotBlank();
+                assertThat(message.replace("{{", "").replace("}}", "")).doesNotContain("{", "}");
+            }
+        });
     }
 
     private static Set<String> identities(Reported reported) {

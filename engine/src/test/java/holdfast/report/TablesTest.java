@@ -2,29 +2,31 @@ package holdfast.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 /** Cells and pages hold text and nothing else, whatever the text is. */
 final class TablesTest {
 
-    @Property
-    void noCellIsAFormulaOrLeavesItsQuotes(@ForAll String one, @ForAll String two) {
-        String line = new Csv().line(List.of(one, two)).toString();
-        Matcher cells = Pattern.compile("\"((?:[^\"]|\"\")*)\",\"((?:[^\"]|\"\")*)\"\r\n")
-                .matcher(line);
-        assertThat(cells.matches()).as(line).isTrue();
-        for (String cell : List.of(cells.group(1), cells.group(2))) {
-            assertThat(cell.strip()).doesNotMatch("(?s)[=+@\\t\\r\uff1d\uff0b\uff0d\uff20-].*");
-        }
-        assertThat(line.chars().filter(c -> c < ' ')).hasSize(2);
+    @Test
+    void noCellIsAFormulaOrLeavesItsQuotes() {
+        Property.tries(1000).forAll(Gen.text(), Gen.text(), (one, two) -> {
+            String line = new Csv().line(List.of(one, two)).toString();
+            Matcher cells = Pattern.compile("\"((?:[^\"]|\"\")*)\",\"((?:[^\"]|\"\")*)\"\r\n")
+                    .matcher(line);
+            assertThat(cells.matches()).as(line).isTrue();
+            for (String cell : List.of(cells.group(1), cells.group(2))) {
+                assertThat(cell.strip()).doesNotMatch("(?s)[=+@\\t\\r\uff1d\uff0b\uff0d\uff20-].*");
+            }
+            assertThat(line.chars().filter(c -> c < ' ')).hasSize(2);
+        });
     }
 
     @Test
@@ -33,15 +35,17 @@ final class TablesTest {
                 .hasToString("\"'=1+1\",\"' @ops\",\"'-2\",\"'+3\",\"a=b\",\"say \"\"no\"\"\",\"\"\r\n");
     }
 
-    @Property
-    void noTextBecomesMarkup(@ForAll String text) {
-        Html page = new Html("t", List.of("page.css", "access.css"), "access.js");
-        String before = page.finished();
-        page.raw("<p title=\"").text(text).raw("\">");
-        String added = page.finished().substring(before.indexOf("<script>", before.indexOf("<body>")));
-        String inside = added.substring("<p title=\"".length(), added.indexOf("\"><script>"));
-        assertThat(inside).doesNotContain("<", ">", "\"", "'");
-        assertThat(inside.replaceAll("&(amp|lt|gt|quot|#39);", "")).doesNotContain("&");
+    @Test
+    void noTextBecomesMarkup() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            Html page = new Html("t", List.of("page.css", "access.css"), "access.js");
+            String before = page.finished();
+            page.raw("<p title=\"").text(text).raw("\">");
+            String added = page.finished().substring(before.indexOf("<script>", before.indexOf("<body>")));
+            String inside = added.substring("<p title=\"".length(), added.indexOf("\"><script>"));
+            assertThat(inside).doesNotContain("<", ">", "\"", "'");
+            assertThat(inside.replaceAll("&(amp|lt|gt|quot|#39);", "")).doesNotContain("&");
+        });
     }
 
     /** The browser runs the script and takes the style only if these digests are right. */

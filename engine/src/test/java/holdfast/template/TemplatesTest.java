@@ -8,6 +8,8 @@ import freemarker.template.Configuration;
 import freemarker.template.Template;
 import holdfast.policy.RootLogin;
 import holdfast.problem.ProblemsException;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import holdfast.text.Cidr;
 import holdfast.text.HostName;
 import holdfast.text.Printable;
@@ -26,11 +28,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import javax.swing.tree.TreeNode;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -162,24 +159,25 @@ final class TemplatesTest {
     /** What may be offered as a name or a network. */
     record Offered(Printable value) {}
 
-    @Provide
-    Arbitrary<String> awkward() {
-        Arbitrary<String> near = Arbitraries.strings()
-                .withChars("abz019.:/-_%@+ \n\r\t#\u0000\u0085\u2028$")
-                .ofMaxLength(25);
-        return Arbitraries.frequencyOf(
-                net.jqwik.api.Tuple.of(2, near),
-                net.jqwik.api.Tuple.of(1, near.map(tail -> "10.0.0.0/8" + tail)),
-                net.jqwik.api.Tuple.of(1, near.map(tail -> "ops" + tail)),
-                net.jqwik.api.Tuple.of(1, near.map(tail -> "fd00::" + tail)),
-                net.jqwik.api.Tuple.of(1, Arbitraries.strings().ofMaxLength(30)));
+    private static Gen<String> awkward() {
+        Gen<String> near =
+                Gen.chars("abz019.:/-_%@+ \n\r\t#\u0000\u0085\u2028$").joined(0, 25);
+        return Gen.oneOf(
+                near,
+                near,
+                near.map(tail -> "10.0.0.0/8" + tail),
+                near.map(tail -> "ops" + tail),
+                near.map(tail -> "fd00::" + tail),
+                Gen.text(30));
     }
 
-    @Property(tries = 3000)
-    void anythingOfferedIsRefusedOrExactlyOneWord(@ForAll("awkward") String offered) {
-        onlyOneWord(offered, () -> new HostName(offered));
-        onlyOneWord(offered, () -> new UserName(offered));
-        onlyOneWord(offered, () -> Cidr.parse(offered).orElseThrow(IllegalArgumentException::new));
+    @Test
+    void anythingOfferedIsRefusedOrExactlyOneWord() {
+        Property.tries(3000).forAll(awkward(), offered -> {
+            onlyOneWord(offered, () -> new HostName(offered));
+            onlyOneWord(offered, () -> new UserName(offered));
+            onlyOneWord(offered, () -> Cidr.parse(offered).orElseThrow(IllegalArgumentException::new));
+        });
     }
 
     private static void onlyOneWord(String offered, java.util.function.Supplier<Printable> maker) {
@@ -298,28 +296,30 @@ final class TemplatesTest {
     }
 
     /** Our reader and FreeMarker's may not see different templates in the same text. */
-    @Property(tries = 5000)
-    void whatIsLetPassHoldsNothingElse(@ForAll("pieces") String source) throws IOException {
-        if (!Strict.read(source).mistakes().isEmpty()) {
-            return;
-        }
-        Template template;
-        try {
-            template = new Template(NAME, source, new Configuration(Configuration.VERSION_2_3_34));
-        } catch (ParseException e) {
-            return;
-        }
-        assertThat(kinds(template))
-                .as(source)
-                .isSubsetOf(
-                        "MixedContent",
-                        "TextBlock",
-                        "Comment",
-                        "DollarVariable",
-                        "IfBlock",
-                        "ConditionalBlock",
-                        "IteratorBlock",
-                        "Sep");
+    @Test
+    void whatIsLetPassHoldsNothingElse() {
+        Property.tries(5000).forAll(pieces(), source -> {
+            if (!Strict.read(source).mistakes().isEmpty()) {
+                return;
+            }
+            Template template;
+            try {
+                template = new Template(NAME, source, new Configuration(Configuration.VERSION_2_3_34));
+            } catch (ParseException e) {
+                return;
+            }
+            assertThat(kinds(template))
+                    .as(source)
+                    .isSubsetOf(
+                            "MixedContent",
+                            "TextBlock",
+                            "Comment",
+                            "DollarVariable",
+                            "IfBlock",
+                            "ConditionalBlock",
+                            "IteratorBlock",
+                            "Sep");
+        });
     }
 
     @SuppressWarnings("deprecation") // there is no other way to look into a template
@@ -337,9 +337,8 @@ final class TemplatesTest {
         return kinds;
     }
 
-    @Provide
-    Arbitrary<String> pieces() {
-        return Arbitraries.of(
+    private static Gen<String> pieces() {
+        return Gen.of(
                         "<#if truth>",
                         "</#if>",
                         "<#list hosts as host>",
@@ -377,9 +376,7 @@ final class TemplatesTest {
                         " ",
                         "1",
                         ".")
-                .list()
-                .ofMaxSize(12)
-                .map(parts -> String.join("", parts));
+                .joined(0, 12);
     }
 
     // ------------------------------------------------------------------ the user's own

@@ -2,15 +2,14 @@ package holdfast.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.testkit.Gen;
 import holdfast.testkit.OwnJvm;
+import holdfast.testkit.Property;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,15 +93,15 @@ final class CidrTest {
         }
     }
 
-    @Property(tries = 200)
-    void aRangeHoldsItsAddressesAndNoOthers(
-            @ForAll @IntRange(max = 65_535) int one,
-            @ForAll @IntRange(max = 65_535) int other,
-            @ForAll @IntRange(max = 65_535) int asked) {
-        List<Cidr> range = Cidr.range(address(Math.min(one, other)), address(Math.max(one, other)))
-                .orElseThrow();
-        assertThat(range.stream().anyMatch(network -> network.covers(cidr(address(asked)))))
-                .isEqualTo(Math.min(one, other) <= asked && asked <= Math.max(one, other));
+    @Test
+    void aRangeHoldsItsAddressesAndNoOthers() {
+        Property.tries(200)
+                .forAll(Gen.ints(0, 65_535), Gen.ints(0, 65_535), Gen.ints(0, 65_535), (one, other, asked) -> {
+                    List<Cidr> range = Cidr.range(address(Math.min(one, other)), address(Math.max(one, other)))
+                            .orElseThrow();
+                    assertThat(range.stream().anyMatch(network -> network.covers(cidr(address(asked)))))
+                            .isEqualTo(Math.min(one, other) <= asked && asked <= Math.max(one, other));
+                });
     }
 
     private static String address(int low) {

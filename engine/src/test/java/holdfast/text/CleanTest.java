@@ -2,11 +2,9 @@ package holdfast.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.nio.charset.StandardCharsets;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.CharRange;
-import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 final class CleanTest {
@@ -54,28 +52,36 @@ final class CleanTest {
         assertThat(Clean.line("ab😀😀", 4)).isEqualTo("ab…");
     }
 
-    @Property
-    void nothingHarmfulSurvives(@ForAll String text) {
-        isHarmless(Clean.line(text));
-        isHarmless(Clean.block(text).replace("\n", "").replace("\t", ""));
+    @Test
+    void nothingHarmfulSurvives() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            isHarmless(Clean.line(text));
+            isHarmless(Clean.block(text).replace("\n", "").replace("\t", ""));
+        });
     }
 
-    @Property
-    void nothingHarmfulSurvivesAmongControls(@ForAll @CharRange(from = '\0', to = '\u00ff') String text) {
-        isHarmless(Clean.line(text));
+    @Test
+    void nothingHarmfulSurvivesAmongControls() {
+        Property.tries(1000).forAll(Gen.chars('\0', '\u00ff').joined(0, 255), text -> {
+            isHarmless(Clean.line(text));
+        });
     }
 
-    @Property
-    void aLimitHolds(@ForAll String text, @ForAll @IntRange(min = 1, max = 60) int limit) {
-        String line = Clean.line(text, limit);
-        assertThat(line.length()).isLessThanOrEqualTo(limit);
-        isHarmless(line);
-        assertThat(new String(line.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8))
-                .isEqualTo(line);
+    @Test
+    void aLimitHolds() {
+        Property.tries(1000).forAll(Gen.text(), Gen.ints(1, 60), (text, limit) -> {
+            String line = Clean.line(text, limit);
+            assertThat(line.length()).isLessThanOrEqualTo(limit);
+            isHarmless(line);
+            assertThat(new String(line.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8))
+                    .isEqualTo(line);
+        });
     }
 
-    @Property
-    void cleaningTwiceIsCleaningOnce(@ForAll String text) {
-        assertThat(Clean.line(Clean.line(text))).isEqualTo(Clean.line(text));
+    @Test
+    void cleaningTwiceIsCleaningOnce() {
+        Property.tries(1000).forAll(Gen.text(), text -> {
+            assertThat(Clean.line(Clean.line(text))).isEqualTo(Clean.line(text));
+        });
     }
 }

@@ -3,15 +3,12 @@ package holdfast.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,36 +34,30 @@ final class ShellTest {
         assertThat(echoed(value)).isEqualTo(value);
     }
 
-    @Provide
-    Arbitrary<String> awkward() {
-        return Arbitraries.frequencyOf(
-                net.jqwik.api.Tuple.of(
-                        3,
-                        Arbitraries.strings()
-                                .withChars("'\"\\$`(){}[]<>|&;*?~!# \t\n-%=")
-                                .ofMaxLength(30)),
-                net.jqwik.api.Tuple.of(
-                        1,
-                        Arbitraries.strings().withCharRange('\u0001', '\ud7ff').ofMaxLength(30)));
+    private static Gen<String> awkward() {
+        Gen<String> special = Gen.chars("'\"\\$`(){}[]<>|&;*?~!# \t\n-%=").joined(0, 30);
+        return Gen.oneOf(
+                special, special, special, Gen.chars('\u0001', '\ud7ff').joined(0, 30));
     }
 
-    @Property(tries = 150)
-    void aShellTakesAnythingLiterally(@ForAll("awkward") String value) throws IOException, InterruptedException {
-        assertThat(echoed(value)).isEqualTo(value);
+    @Test
+    void aShellTakesAnythingLiterally() {
+        Property.tries(150).forAll(awkward(), value -> {
+            assertThat(echoed(value)).isEqualTo(value);
+        });
     }
 
-    @Provide
-    Arbitrary<String> latin1() {
-        return Arbitraries.strings()
-                .withChars("'\"\\$`% \n-")
-                .withCharRange('\u0001', '\u00ff')
-                .ofMaxLength(30);
+    private static Gen<String> latin1() {
+        return Gen.oneOf(Gen.chars("'\"\\$`% \n-"), Gen.chars('\u0001', '\u00ff'))
+                .joined(0, 30);
     }
 
-    @Property(tries = 100)
-    void aWordCanBeOfLatin1(@ForAll("latin1") String value) throws IOException, InterruptedException {
-        assertThat(echoed(Shell.quoteLatin1(value), StandardCharsets.ISO_8859_1))
-                .isEqualTo(value);
+    @Test
+    void aWordCanBeOfLatin1() {
+        Property.tries(100).forAll(latin1(), value -> {
+            assertThat(echoed(Shell.quoteLatin1(value), StandardCharsets.ISO_8859_1))
+                    .isEqualTo(value);
+        });
     }
 
     @Test

@@ -2,33 +2,33 @@ package holdfast.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.Optional;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
+import org.junit.jupiter.api.Test;
 
 /** Whatever an argument holds, systemd makes that one argument of it. */
 final class UnitArgumentTest {
 
-    @Provide
-    Arbitrary<String> arguments() {
-        return Arbitraries.strings()
-                .withChars(" \"'\\%$;#{}=/@,.:-_~*?!&|<>()abcdnhs019é日".toCharArray())
-                .ofMaxLength(40)
+    private static Gen<String> arguments() {
+        return Gen.chars(" \"'\\%$;#{}=/@,.:-_~*?!&|<>()abcdnhs019é日")
+                .joined(0, 40)
                 .filter(text -> !text.equals(";"));
     }
 
-    @Property
-    void isReadBackAsItWas(@ForAll("arguments") String value) {
-        assertThat(read(new UnitArgument(value).text())).isEqualTo(value);
+    @Test
+    void isReadBackAsItWas() {
+        Property.tries(1000).forAll(arguments(), value -> {
+            assertThat(read(new UnitArgument(value).text())).isEqualTo(value);
+        });
     }
 
-    @Property
-    void onlyACredentialsSpecifierIsExpanded(@ForAll("arguments") String value) {
-        String text = new UnitArgument(value, Optional.of("ssh-key")).text();
-        assertThat(read(text)).isEqualTo(value + "/run/credentials/x/ssh-key");
+    @Test
+    void onlyACredentialsSpecifierIsExpanded() {
+        Property.tries(1000).forAll(arguments(), value -> {
+            String text = new UnitArgument(value, Optional.of("ssh-key")).text();
+            assertThat(read(text)).isEqualTo(value + "/run/credentials/x/ssh-key");
+        });
     }
 
     /**

@@ -2,8 +2,8 @@ package holdfast.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import org.junit.jupiter.api.Test;
 
 class VolatileTextTest {
@@ -19,12 +19,14 @@ class VolatileTextTest {
     }
 
     /** Text that a node wrote must not take what stands around it out of the comparison. */
-    @Property
-    void marksOfANodeHideNothing(@ForAll String before, @ForAll String after) {
-        String hostile = "\ufdd0" + before + "\ufdd1" + after + "\ufdd0";
-        String safe = VolatileText.plain(hostile);
-        assertThat(safe).doesNotContain("\ufdd0", "\ufdd1");
-        assertThat(VolatileText.comparisonText(safe)).isEqualTo(safe);
-        assertThat(VolatileText.shown(VolatileText.text(hostile))).isEqualTo(safe);
+    @Test
+    void marksOfANodeHideNothing() {
+        Property.tries(1000).forAll(Gen.text(), Gen.text(), (before, after) -> {
+            String hostile = "\ufdd0" + before + "\ufdd1" + after + "\ufdd0";
+            String safe = VolatileText.plain(hostile);
+            assertThat(safe).doesNotContain("\ufdd0", "\ufdd1");
+            assertThat(VolatileText.comparisonText(safe)).isEqualTo(safe);
+            assertThat(VolatileText.shown(VolatileText.text(hostile))).isEqualTo(safe);
+        });
     }
 }

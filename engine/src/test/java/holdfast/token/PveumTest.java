@@ -8,17 +8,14 @@ import holdfast.access.Pveum;
 import holdfast.access.TokenNote;
 import holdfast.access.UserConfig;
 import holdfast.node.Secret;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 /** What reaches the shell is what was meant: the real sh is asked for the words that pveum would get. */
@@ -95,26 +92,23 @@ final class PveumTest {
                 .containsExactly("acl", "delete", "/", "--groups", "ops", "--roles", "PVEAdmin");
     }
 
-    @Provide
-    Arbitrary<String> userNames() {
-        return Arbitraries.strings()
-                .withChars("ab'\"$`\\!;&|<>(){}[]*?~#@%=+-.é")
-                .ofMinLength(1)
-                .ofMaxLength(12);
+    private static Gen<String> userNames() {
+        return Gen.chars("ab'\"$`\\!;&|<>(){}[]*?~#@%=+-.é").joined(1, 12);
     }
 
-    @Property(tries = 150)
-    void noNameAndNoCommentIsEverMoreThanAWord(@ForAll("userNames") String name, @ForAll("userNames") String comment)
-            throws Exception {
-        Principal token = Principal.token(name + "@pve!t1");
-        if (Principal.parse(token.id()).filter(token::equals).isEmpty()) {
-            return;
-        }
-        assertThat(words(Pveum.remove(token))).containsExactly("user", "token", "remove", token.owner(), "t1");
-        assertThat(words(Pveum.comment(token, comment)))
-                .containsExactly("user", "token", "modify", token.owner(), "t1", "--comment", comment);
-        assertThat(words(Pveum.add(token, 0, false, note(comment, name))))
-                .hasSize(13)
-                .contains(token.owner());
+    @Test
+    void noNameAndNoCommentIsEverMoreThanAWord() {
+        Property.tries(150).forAll(userNames(), userNames(), (name, comment) -> {
+            Principal token = Principal.token(name + "@pve!t1");
+            if (Principal.parse(token.id()).filter(token::equals).isEmpty()) {
+                return;
+            }
+            assertThat(words(Pveum.remove(token))).containsExactly("user", "token", "remove", token.owner(), "t1");
+            assertThat(words(Pveum.comment(token, comment)))
+                    .containsExactly("user", "token", "modify", token.owner(), "t1", "--comment", comment);
+            assertThat(words(Pveum.add(token, 0, false, note(comment, name))))
+                    .hasSize(13)
+                    .contains(token.owner());
+        });
     }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import holdfast.problem.Problem;
 import holdfast.problem.Problems;
 import holdfast.problem.Where;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import holdfast.yaml.Value.Kind;
 import holdfast.yaml.Value.Mapping;
 import holdfast.yaml.Value.Scalar;
@@ -14,11 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,20 +123,21 @@ final class YamlTest {
         assertThat(problems.list().getFirst()).hasToString("j:1:10: the key \"a\" stands here twice");
     }
 
-    @Property(tries = 2000)
-    void nothingThatIsReadThrows(@ForAll("yamlish") String text) {
-        Problems problems = new Problems();
-        assertThatCode(() -> {
-                    Optional<Value> value = Yaml.read("f", text, problems);
-                    assertThat(value.isPresent()).isEqualTo(problems.isEmpty());
-                })
-                .doesNotThrowAnyException();
-        assertThatCode(() -> Json.read("f", text, new Problems())).doesNotThrowAnyException();
+    @Test
+    void nothingThatIsReadThrows() {
+        Property.tries(2000).forAll(yamlish(), text -> {
+            Problems problems = new Problems();
+            assertThatCode(() -> {
+                        Optional<Value> value = Yaml.read("f", text, problems);
+                        assertThat(value.isPresent()).isEqualTo(problems.isEmpty());
+                    })
+                    .doesNotThrowAnyException();
+            assertThatCode(() -> Json.read("f", text, new Problems())).doesNotThrowAnyException();
+        });
     }
 
-    @Provide
-    Arbitrary<String> yamlish() {
-        Arbitrary<String> pieces = Arbitraries.of(
+    private static Gen<String> yamlish() {
+        Gen<String> pieces = Gen.of(
                 "a",
                 "b: ",
                 "- ",
@@ -173,9 +171,7 @@ final class YamlTest {
                 "~",
                 "1",
                 "é");
-        return Arbitraries.oneOf(
-                pieces.list().ofMaxSize(40).map(list -> String.join("", list)),
-                Arbitraries.strings().ofMaxLength(60));
+        return Gen.oneOf(pieces.joined(0, 40), Gen.text(60));
     }
 
     private static String text(Mapping map, String key) {

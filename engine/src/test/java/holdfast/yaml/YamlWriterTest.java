@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.problem.Problems;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import holdfast.yaml.Value.Mapping;
 import holdfast.yaml.Value.Scalar;
 import holdfast.yaml.Value.Sequence;
@@ -11,28 +13,27 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 /** What is written is read as the same, whatever hostile text is in it. */
 final class YamlWriterTest {
 
-    @Property(tries = 200)
-    void whatIsWrittenIsReadAsTheSame(@ForAll("documents") Map<String, Object> document) {
-        assertThat(plain(read(YamlWriter.write(document)))).isEqualTo(document);
+    @Test
+    void whatIsWrittenIsReadAsTheSame() {
+        Property.tries(200).forAll(documents(), document -> {
+            assertThat(plain(read(YamlWriter.write(document)))).isEqualTo(document);
+        });
     }
 
-    @Property
-    void aTextStaysOneText(@ForAll("texts") String text) {
-        String written = YamlWriter.write(Map.of("k", text));
-        assertThat(written.lines()).hasSize(1);
-        assertThat(written.codePoints().filter(point -> point != '\n').mapToObj(Character::toString))
-                .allMatch(point -> holdfast.text.Clean.line(point).equals(point));
-        assertThat(plain(read(written))).isEqualTo(Map.of("k", text));
+    @Test
+    void aTextStaysOneText() {
+        Property.tries(1000).forAll(texts(), text -> {
+            String written = YamlWriter.write(Map.of("k", text));
+            assertThat(written.lines()).hasSize(1);
+            assertThat(written.codePoints().filter(point -> point != '\n').mapToObj(Character::toString))
+                    .allMatch(point -> holdfast.text.Clean.line(point).equals(point));
+            assertThat(plain(read(written))).isEqualTo(Map.of("k", text));
+        });
     }
 
     @Test
@@ -100,13 +101,11 @@ final class YamlWriterTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    @Provide
-    Arbitrary<String> texts() {
-        return Arbitraries.oneOf(
-                Arbitraries.strings().all().ofMaxLength(30).filter(YamlWriterTest::wellFormed),
-                Arbitraries.strings().ascii().ofMaxLength(30),
-                Arbitraries.of(
-                        "=HYPERLINK(1)", "yes", "- x", "{}", "]", "a: b", "\r\n", "@x", "`", "0o17", "1_000", "1:30"));
+    private static Gen<String> texts() {
+        return Gen.oneOf(
+                Gen.text(30).filter(YamlWriterTest::wellFormed),
+                Gen.chars('\0', '\u007f').joined(0, 30),
+                Gen.of("=HYPERLINK(1)", "yes", "- x", "{}", "]", "a: b", "\r\n", "@x", "`", "0o17", "1_000", "1:30"));
     }
 
     /** Half a surrogate pair cannot come out of a decoder. */
@@ -114,31 +113,34 @@ final class YamlWriterTest {
         return text.codePoints().noneMatch(point -> point >= 0xd800 && point <= 0xdfff);
     }
 
-    @Provide
-    Arbitrary<Map<String, Object>> documents() {
+    private static Gen<Map<String, Object>> documents() {
         return maps(values(3));
     }
 
-    private Arbitrary<Object> scalars() {
-        return Arbitraries.oneOf(
+    private static Gen<Object> scalars() {
+        return Gen.oneOf(
                 texts().map(text -> (Object) text),
-                Arbitraries.integers().map(number -> (Object) number),
-                Arbitraries.of(true, false).map(flag -> (Object) flag));
+                Gen.ints().map(number -> (Object) number),
+                Gen.booleans().map(flag -> (Object) flag));
     }
 
-    private Arbitrary<Object> values(int depth) {
+    private static Gen<Object> values(int depth) {
         if (depth == 0) {
             return scalars();
         }
-        Arbitrary<Object> deeper = values(depth - 1);
-        return Arbitraries.oneOf(
+        Gen<Object> deeper = values(depth - 1);
+        return Gen.oneOf(
                 scalars(),
-                deeper.list().ofMaxSize(3).map(list -> (Object) list),
+                deeper.list(0, 3).map(list -> (Object) list),
                 maps(deeper).map(map -> (Object) map));
     }
 
-    private Arbitrary<Map<String, Object>> maps(Arbitrary<Object> values) {
-        return Arbitraries.maps(texts(), values).ofMaxSize(3).map(LinkedHashMap::new);
+    private static Gen<Map<String, Object>> maps(Gen<Object> values) {
+        return texts().list(0, 3).flatMap(keys -> random -> {
+            Map<String, Object> map = new LinkedHashMap<>();
+            keys.forEach(key -> map.put(key, values.next(random)));
+            return map;
+        });
     }
 
     private static Value read(String text) {

@@ -10,16 +10,13 @@ import holdfast.checks.firewall.FirewallEdit.SetOption;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.FirewallLines.Line;
 import holdfast.checks.firewall.FirewallLines.Section;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import holdfast.text.Cidr;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -249,9 +246,8 @@ final class FirewallEditTest {
     // ------------------------------------------------------------------ for any file
 
     /** Files as people write them, good and bad lines mixed. */
-    @Provide
-    Arbitrary<String> files() {
-        Arbitrary<String> line = Arbitraries.of(
+    private static Gen<String> files() {
+        Gen<String> line = Gen.of(
                 "[OPTIONS]",
                 "[options]",
                 "[RULES]",
@@ -283,12 +279,10 @@ final class FirewallEditTest {
                 "GROUP web",
                 "IN NOSUCH(DROP)",
                 "\tIN ACCEPT -p tcp -dport 8006");
-        return line.list()
-                .ofMaxSize(14)
-                .flatMap(lines -> Arbitraries.of("\n", "\n", "\r\n")
-                        .list()
-                        .ofSize(lines.size())
-                        .flatMap(ends -> Arbitraries.of(true, false).map(last -> {
+        return line.list(0, 14)
+                .flatMap(lines -> Gen.of("\n", "\n", "\r\n")
+                        .list(lines.size(), lines.size())
+                        .flatMap(ends -> Gen.booleans().map(last -> {
                             StringBuilder text = new StringBuilder();
                             for (int i = 0; i < lines.size(); i++) {
                                 // A carriage return behind a header makes it none: that is another test.
@@ -299,9 +293,8 @@ final class FirewallEditTest {
                         })));
     }
 
-    @Provide
-    Arbitrary<FirewallEdit> edits() {
-        return Arbitraries.of(
+    private static Gen<FirewallEdit> edits() {
+        return Gen.of(
                 ON,
                 new SetOption(Kind.CLUSTER, "enable", "0"),
                 new SetOption(Kind.CLUSTER, "policy_in", "DROP"),
@@ -309,25 +302,29 @@ final class FirewallEditTest {
                 let("192.0.2.0/24", "192.0.2.9", "2001:db8::1"));
     }
 
-    @Property(tries = 1500)
-    void doingItTwiceDoesNoMoreThanOnce(@ForAll("files") String text, @ForAll("edits") FirewallEdit edit)
-            throws EditException {
-        String once = edit.apply(Optional.of(text));
-        assertThat(edit.apply(Optional.of(once))).isEqualTo(once);
+    @Test
+    void doingItTwiceDoesNoMoreThanOnce() {
+        Property.tries(1500).forAll(files(), edits(), (text, edit) -> {
+            String once = edit.apply(Optional.of(text));
+            assertThat(edit.apply(Optional.of(once))).isEqualTo(once);
+        });
     }
 
-    @Property(tries = 1500)
-    void everyLineOfOthersStaysInItsOrder(@ForAll("files") String text, @ForAll("edits") FirewallEdit edit)
-            throws EditException {
-        List<String> before = FirewallLines.of(Kind.CLUSTER, text).all().stream()
-                .filter(line -> !own(line, edit))
-                .map(line -> line.raw().stripTrailing())
-                .toList();
-        List<String> after =
-                edit.apply(Optional.of(text)).lines().map(String::stripTrailing).toList();
-        if (!before.isEmpty()) {
-            assertThat(after).containsSubsequence(before);
-        }
+    @Test
+    void everyLineOfOthersStaysInItsOrder() {
+        Property.tries(1500).forAll(files(), edits(), (text, edit) -> {
+            List<String> before = FirewallLines.of(Kind.CLUSTER, text).all().stream()
+                    .filter(line -> !own(line, edit))
+                    .map(line -> line.raw().stripTrailing())
+                    .toList();
+            List<String> after = edit.apply(Optional.of(text))
+                    .lines()
+                    .map(String::stripTrailing)
+                    .toList();
+            if (!before.isEmpty()) {
+                assertThat(after).containsSubsequence(before);
+            }
+        });
     }
 
     private static boolean own(Line line, FirewallEdit edit) {
@@ -336,47 +333,48 @@ final class FirewallEditTest {
                 && line.text().toLowerCase(Locale.ROOT).startsWith(key);
     }
 
-    @Property(tries = 1500)
-    void nothingElseChangesItsMeaning(@ForAll("files") String text, @ForAll("edits") FirewallEdit edit)
-            throws EditException {
-        FirewallFile before = FirewallFile.parse(Kind.CLUSTER, text);
-        FirewallFile after = FirewallFile.parse(Kind.CLUSTER, edit.apply(Optional.of(text)));
-        switch (edit) {
-            case SetOption(var kind, var key, var value) -> {
-                assertThat(after.options().get(key)).isEqualToIgnoringCase(value);
-                assertThat(after.options().keySet())
-                        .containsAll(before.options().keySet());
-                before.options().forEach((other, old) -> {
-                    if (!other.equals(key)) {
-                        assertThat(after.options()).containsEntry(other, old);
-                    }
-                });
-                assertThat(after.sets().keySet()).isEqualTo(before.sets().keySet());
-            }
-            case AddManagement(var entries) -> {
-                assertThat(after.options()).isEqualTo(before.options());
-                for (Entry entry : entries) {
-                    assertThat(after.sets().get("management"))
-                            .anyMatch(one -> one.network()
-                                    .filter(network -> network.covers(entry.network()))
-                                    .isPresent());
+    @Test
+    void nothingElseChangesItsMeaning() {
+        Property.tries(1500).forAll(files(), edits(), (text, edit) -> {
+            FirewallFile before = FirewallFile.parse(Kind.CLUSTER, text);
+            FirewallFile after = FirewallFile.parse(Kind.CLUSTER, edit.apply(Optional.of(text)));
+            switch (edit) {
+                case SetOption(var kind, var key, var value) -> {
+                    assertThat(after.options().get(key)).isEqualToIgnoringCase(value);
+                    assertThat(after.options().keySet())
+                            .containsAll(before.options().keySet());
+                    before.options().forEach((other, old) -> {
+                        if (!other.equals(key)) {
+                            assertThat(after.options()).containsEntry(other, old);
+                        }
+                    });
+                    assertThat(after.sets().keySet()).isEqualTo(before.sets().keySet());
                 }
+                case AddManagement(var entries) -> {
+                    assertThat(after.options()).isEqualTo(before.options());
+                    for (Entry entry : entries) {
+                        assertThat(after.sets().get("management"))
+                                .anyMatch(one -> one.network()
+                                        .filter(network -> network.covers(entry.network()))
+                                        .isPresent());
+                    }
+                }
+                case FirewallEdit.AddRules added -> throw new IllegalStateException("not generated: it adds rules");
+                case FirewallEdit.SwitchOff off -> throw new IllegalStateException("none of them: it takes rules away");
             }
-            case FirewallEdit.AddRules added -> throw new IllegalStateException("not generated: it adds rules");
-            case FirewallEdit.SwitchOff off -> throw new IllegalStateException("none of them: it takes rules away");
-        }
-        assertThat(after.aliases()).isEqualTo(before.aliases());
-        assertThat(texts(after.rules())).isEqualTo(texts(before.rules()));
-        assertThat(after.groups().keySet()).isEqualTo(before.groups().keySet());
-        before.groups()
-                .forEach((name, rules) -> assertThat(texts(after.groups().getOrDefault(name, List.of())))
-                        .isEqualTo(texts(rules)));
-        before.sets().forEach((name, set) -> {
-            List<String> now = after.sets().getOrDefault(name, List.of()).stream()
-                    .map(FirewallFile.Entry::text)
-                    .toList();
-            assertThat(now.subList(0, Math.min(now.size(), set.size())))
-                    .isEqualTo(set.stream().map(FirewallFile.Entry::text).toList());
+            assertThat(after.aliases()).isEqualTo(before.aliases());
+            assertThat(texts(after.rules())).isEqualTo(texts(before.rules()));
+            assertThat(after.groups().keySet()).isEqualTo(before.groups().keySet());
+            before.groups()
+                    .forEach((name, rules) -> assertThat(texts(after.groups().getOrDefault(name, List.of())))
+                            .isEqualTo(texts(rules)));
+            before.sets().forEach((name, set) -> {
+                List<String> now = after.sets().getOrDefault(name, List.of()).stream()
+                        .map(FirewallFile.Entry::text)
+                        .toList();
+                assertThat(now.subList(0, Math.min(now.size(), set.size())))
+                        .isEqualTo(set.stream().map(FirewallFile.Entry::text).toList());
+            });
         });
     }
 

@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.change.EditException;
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 final class IncludeFirstTest {
@@ -56,9 +53,8 @@ final class IncludeFirstTest {
         assertThatThrownBy(() -> new IncludeFirst().apply(Optional.empty())).isInstanceOf(EditException.class);
     }
 
-    @Provide
-    Arbitrary<String> files() {
-        return Arbitraries.of(
+    private static Gen<String> files() {
+        return Gen.of(
                         "# comment",
                         "",
                         "Port 22",
@@ -68,22 +64,23 @@ final class IncludeFirstTest {
                         INCLUDE,
                         "include \"sshd_config.d/*.conf\"",
                         "Include /etc/ssh/other.conf")
-                .list()
-                .ofMaxSize(12)
+                .list(0, 12)
                 .map(lines -> String.join("\n", lines));
     }
 
-    @Property(tries = 500)
-    void twiceIsOnceAndEveryOtherLineStaysInItsOrder(@ForAll("files") String text) throws EditException {
-        String once = edited(text);
-        assertThat(edited(once)).isEqualTo(once);
-        assertThat(others(once)).isEqualTo(others(text));
-        assertThat(once.lines()
-                        .filter(line -> !line.isBlank() && !line.strip().startsWith("#"))
-                        .findFirst())
-                .get()
-                .asString()
-                .containsIgnoringCase("include");
+    @Test
+    void twiceIsOnceAndEveryOtherLineStaysInItsOrder() {
+        Property.tries(500).forAll(files(), text -> {
+            String once = edited(text);
+            assertThat(edited(once)).isEqualTo(once);
+            assertThat(others(once)).isEqualTo(others(text));
+            assertThat(once.lines()
+                            .filter(line -> !line.isBlank() && !line.strip().startsWith("#"))
+                            .findFirst())
+                    .get()
+                    .asString()
+                    .containsIgnoringCase("include");
+        });
     }
 
     private static List<String> others(String text) {

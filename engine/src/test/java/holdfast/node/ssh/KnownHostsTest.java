@@ -2,6 +2,8 @@ package holdfast.node.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,8 +14,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,15 +104,17 @@ class KnownHostsTest {
         }
     }
 
-    @Property(tries = 300)
-    void anyTextIsRead(@ForAll String text) throws Exception {
-        Path file = Files.createTempFile("known", "hosts");
-        try {
-            Files.writeString(file, text.replaceAll("[\\ud800-\\udfff]", "?"));
-            assertThat(KnownHosts.read(file).find("pve1")).isNotNull();
-        } finally {
-            Files.delete(file);
-        }
+    @Test
+    void anyTextIsRead() {
+        Property.tries(300).forAll(Gen.text(), text -> {
+            Path file = Files.createTempFile("known", "hosts");
+            try {
+                Files.writeString(file, text.replaceAll("[\\ud800-\\udfff]", "?"));
+                assertThat(KnownHosts.read(file).find("pve1")).isNotNull();
+            } finally {
+                Files.delete(file);
+            }
+        });
     }
 
     private KnownHosts read(String... lines) throws Exception {

@@ -3,10 +3,10 @@ package holdfast.report.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.testkit.Gen;
+import holdfast.testkit.Property;
 import java.io.StringWriter;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -18,16 +18,19 @@ final class JsonContainerTest {
         "", "plain", "\"\\/\b\f\n\r\t", "\u0000\u001f\u007f\u0085\u2028", "ä€😀", "\ud800 alone", "<script>"
     };
 
-    @Property(tries = 200, seed = "7")
-    void theTextIsThatOfAMapper(@ForAll long seed) {
-        ObjectNode tree = JsonReader.MAPPER.createObjectNode();
-        fill(tree, new Random(seed), 0);
-        assertThat(JsonContainer.text(json -> fill(json, new Random(seed), 0)))
-                .isEqualTo(JsonReader.MAPPER.writeValueAsString(tree));
-        StringWriter broken = new StringWriter();
-        JsonContainer.write(broken, true, json -> fill(json, new Random(seed), 0));
-        assertThat(broken)
-                .hasToString(JsonReader.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(tree));
+    @Test
+    void theTextIsThatOfAMapper() {
+        Property.tries(200).forAll(Gen.longs(), seed -> {
+            ObjectNode tree = JsonReader.MAPPER.createObjectNode();
+            fill(tree, new Random(seed), 0);
+            assertThat(JsonContainer.text(json -> fill(json, new Random(seed), 0)))
+                    .isEqualTo(JsonReader.MAPPER.writeValueAsString(tree));
+            StringWriter broken = new StringWriter();
+            JsonContainer.write(broken, true, json -> fill(json, new Random(seed), 0));
+            assertThat(broken)
+                    .hasToString(
+                            JsonReader.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(tree));
+        });
     }
 
     private static void fill(ObjectNode json, Random random, int depth) {
