@@ -107,6 +107,7 @@ final class ArchitectureTest {
                     "java.io..",
                     "java.nio.file..",
                     "java.net.http..",
+                    "holdfast.poll..",
                     "holdfast.run..",
                     "holdfast.session..",
                     "holdfast.report..")
@@ -221,6 +222,7 @@ final class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
+                    "holdfast.poll..",
                     "holdfast.run..",
                     "holdfast.session..",
                     "holdfast.report..",

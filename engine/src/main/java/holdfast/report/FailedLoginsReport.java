@@ -1,8 +1,8 @@
 package holdfast.report;
 
 import holdfast.access.FailedLogins;
+import holdfast.poll.FailedLoginsPoll;
 import holdfast.probe.Reading;
-import holdfast.run.FailedLoginsPoll;
 import holdfast.text.Clean;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package holdfast.report;
 
-import holdfast.run.FirewallPoll;
+import holdfast.poll.FirewallPoll;
 import holdfast.text.Clean;
 import java.util.List;
 import java.util.Locale;

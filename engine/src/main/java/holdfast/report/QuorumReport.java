@@ -1,5 +1,6 @@
 package holdfast.report;
 
+import holdfast.poll.QuorumRun;
 import holdfast.probe.Reading;
 import holdfast.proxmox.Guest;
 import holdfast.proxmox.HighAvailability;
@@ -7,7 +8,6 @@ import holdfast.quorum.Answer;
 import holdfast.quorum.Forecast;
 import holdfast.quorum.Headroom;
 import holdfast.quorum.Order;
-import holdfast.run.QuorumRun;
 import holdfast.text.Clean;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

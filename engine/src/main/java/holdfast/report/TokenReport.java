@@ -1,8 +1,8 @@
 package holdfast.report;
 
 import holdfast.access.Principal;
+import holdfast.poll.AccessPoll;
 import holdfast.probe.Reading;
-import holdfast.run.AccessPoll;
 import holdfast.text.Clean;
 import holdfast.token.Diagnosis;
 import holdfast.token.TokenRow;

@@ -33,7 +33,7 @@ public record Alias(String name, String of, String proof) {
     }
 
     /** The names that stand for machines have none; of the others it is known whose they are. */
-    static List<Alias> among(List<Machine> machines) {
+    public static List<Alias> among(List<Machine> machines) {
         List<List<Machine>> all = new ArrayList<>();
         Map<String, List<List<Machine>>> byId = new HashMap<>();
         for (Machine machine : machines) {

@@ -11,9 +11,9 @@ import java.util.Optional;
  *
  * @param authority the fingerprint of its CA's certificate
  */
-record ClusterKey(Optional<String> authority, Optional<String> name) {
+public record ClusterKey(Optional<String> authority, Optional<String> name) {
 
-    static ClusterKey of(Reading<Source> source) {
+    public static ClusterKey of(Reading<Source> source) {
         return new ClusterKey(
                 source.then(Certificates.PROBE::read).then(Certificates::authority)
                                 instanceof Reading.Known<Certificates.Certificate>(var ca)

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Which nodes belong to one cluster. */
-final class Clusters {
+public final class Clusters {
 
     private Clusters() {}
 
@@ -23,7 +23,7 @@ final class Clusters {
      * @param id the fingerprint of its CA; empty when no member could read that
      * @param members in the given order
      */
-    record Group<T>(String name, Optional<String> id, List<T> members) {}
+    public record Group<T>(String name, Optional<String> id, List<T> members) {}
 
     /**
      * Groups by the CA's fingerprint, since two clusters may bear the same name; where two have the same CA, since one
@@ -33,7 +33,7 @@ final class Clusters {
      *
      * @param clustered nodes that are members of a cluster
      */
-    static <T> List<Group<T>> group(
+    public static <T> List<Group<T>> group(
             List<T> clustered, Function<T, Membership> membershipOf, Function<T, Optional<String>> authorityOf) {
         Map<String, Set<String>> idsOfName = new HashMap<>();
         Map<List<String>, Set<String>> idsOfAddresses = new HashMap<>();

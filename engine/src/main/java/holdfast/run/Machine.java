@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * @param shown the host key that it has proved to hold
  * @param marks what it says of itself
  */
-record Machine(String name, boolean local, Optional<HostKey> shown, Marks marks) {
+public record Machine(String name, boolean local, Optional<HostKey> shown, Marks marks) {
 
     /**
      * @param keys the host keys in its files: a server shows one of them, and another one to who knows that
@@ -28,8 +28,8 @@ record Machine(String name, boolean local, Optional<HostKey> shown, Marks marks)
      * @param boot the kernel's id of this boot, which all containers on it share
      * @param hostname {@code uname -n}
      */
-    record Marks(Set<HostKey> keys, Optional<String> id, Optional<String> boot, Optional<String> hostname) {
-        Marks {
+    public record Marks(Set<HostKey> keys, Optional<String> id, Optional<String> boot, Optional<String> hostname) {
+        public Marks {
             keys = Set.copyOf(keys);
         }
     }
@@ -37,7 +37,7 @@ record Machine(String name, boolean local, Optional<HostKey> shown, Marks marks)
     private static final Pattern ID = Pattern.compile("(?!0{32})[0-9a-f]{32}");
     private static final Pattern BOOT = Pattern.compile("[0-9a-f-]{36}");
 
-    static final Probe<Marks> PROBE = Probe.command(
+    public static final Probe<Marks> PROBE = Probe.command(
             "node.machine",
             Sections.SHELL + """
                 small machine-id /etc/machine-id
@@ -70,7 +70,7 @@ record Machine(String name, boolean local, Optional<HostKey> shown, Marks marks)
     }
 
     /** Empty where nothing was read. */
-    static Optional<Machine> of(Target target, Reading<NodeAnswers> answers) {
+    public static Optional<Machine> of(Target target, Reading<NodeAnswers> answers) {
         return answers instanceof Reading.Known<NodeAnswers>(var known)
                         && PROBE.read(known.readings()) instanceof Reading.Known<Marks>(var marks)
                 ? Optional.of(new Machine(target.name(), target.local(), known.hostKey(), marks))

@@ -24,14 +24,14 @@ import java.util.function.Consumer;
  * @param asOf when the answers were given that an earlier visit took home, by the probe's name
  * @param kept what the next visits should know
  */
-record NodeAnswers(
+public record NodeAnswers(
         Readings readings,
         String address,
         Optional<HostKey> hostKey,
         Map<String, Instant> asOf,
         Map<String, KeptAnswer> kept) {
 
-    NodeAnswers {
+    public NodeAnswers {
         asOf = Map.copyOf(asOf);
         kept = Map.copyOf(kept);
     }

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Visits many nodes side by side, each once. One bad node never stops the others. */
-final class NodeReader {
+public final class NodeReader {
 
     private final Sessions sessions;
     private final int forks;
@@ -32,7 +32,7 @@ final class NodeReader {
      * @param forks how many nodes are visited at the same time, at least 1
      * @param progress told each node's phases
      */
-    NodeReader(Sessions sessions, int forks, Progress progress) {
+    public NodeReader(Sessions sessions, int forks, Progress progress) {
         this(sessions, forks, progress, Past.NONE);
     }
 
@@ -57,7 +57,7 @@ final class NodeReader {
      * @param loginHung whether sshd took the connection, showed its key, and then let the login wait for ever
      * @param millis from its start to its end
      */
-    record NodeReading(
+    public record NodeReading(
             Assignment assignment,
             Reading<NodeAnswers> answers,
             NodeResult.State state,
@@ -66,7 +66,7 @@ final class NodeReader {
             long millis) {
 
         /** What probes are read from, or why there is nothing. */
-        Reading<Source> source() {
+        public Reading<Source> source() {
             return answers.then(known -> Reading.known(known.readings()));
         }
     }
@@ -77,7 +77,7 @@ final class NodeReader {
      * @param commands what has to be read of each
      * @throws InterruptedException when the thread is interrupted; the visits under way are given up
      */
-    List<NodeReading> readAll(List<Assignment> assignments, Function<Assignment, List<ProbeCommand>> commands)
+    public List<NodeReading> readAll(List<Assignment> assignments, Function<Assignment, List<ProbeCommand>> commands)
             throws InterruptedException {
         return readAll(assignments, commands, reading -> reading);
     }
@@ -87,7 +87,7 @@ final class NodeReader {
      *
      * @param then is given every visit when it ends, by the thread that made it
      */
-    <R> List<R> readAll(
+    public <R> List<R> readAll(
             List<Assignment> assignments,
             Function<Assignment, List<ProbeCommand>> commands,
             Function<NodeReading, R> then)

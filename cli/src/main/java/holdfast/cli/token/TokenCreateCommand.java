@@ -8,7 +8,7 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
-import holdfast.run.AccessPoll;
+import holdfast.poll.AccessPoll;
 import holdfast.text.Clean;
 import holdfast.token.TokenOperator;
 import holdfast.token.TokenRequest;

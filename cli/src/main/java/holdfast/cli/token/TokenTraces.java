@@ -1,10 +1,10 @@
 package holdfast.cli.token;
 
+import holdfast.poll.AccessPoll;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.report.TokenReport;
-import holdfast.run.AccessPoll;
 import holdfast.token.Trace;
 import java.util.ArrayList;
 import java.util.Comparator;

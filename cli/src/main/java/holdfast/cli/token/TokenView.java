@@ -4,9 +4,9 @@ import holdfast.access.Principal;
 import holdfast.access.UserConfig;
 import holdfast.cli.access.AccessView;
 import holdfast.cli.console.Terminal;
+import holdfast.poll.AccessPoll;
 import holdfast.probe.Reading;
 import holdfast.report.TokenReport;
-import holdfast.run.AccessPoll;
 import holdfast.text.Clean;
 import holdfast.token.Diagnosis;
 import holdfast.token.TokenOperator;
@@ -39,7 +39,7 @@ final class TokenView {
 
     /** Every token in three lines: what it is, whose and how it stands, what it is given. */
     void list(AccessPoll.Result polled, Map<AccessPoll.OfCluster, List<TokenRow>> rows, Instant now) {
-        lines.unplaced(new holdfast.run.AccessRun(now, 0, polled));
+        lines.unplaced(new holdfast.poll.AccessRun(now, 0, polled));
         boolean first = true;
         for (AccessPoll.OfCluster cluster : polled.clusters()) {
             if (!first) {

@@ -1,4 +1,4 @@
-package holdfast.run;
+package holdfast.poll;
 
 import holdfast.inventory.Assignment;
 import holdfast.node.Phase;
@@ -13,6 +13,11 @@ import holdfast.quorum.ClusterState.MemberView;
 import holdfast.quorum.ClusterState.Silence;
 import holdfast.quorum.MemberState;
 import holdfast.result.NodeResult;
+import holdfast.run.Alias;
+import holdfast.run.Clusters;
+import holdfast.run.Machine;
+import holdfast.run.NodeReader;
+import holdfast.run.Progress;
 import holdfast.session.Sessions;
 import java.time.Duration;
 import java.time.Instant;

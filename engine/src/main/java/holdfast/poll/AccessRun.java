@@ -1,4 +1,4 @@
-package holdfast.run;
+package holdfast.poll;
 
 import holdfast.access.AccessDiff;
 import holdfast.access.AccessExport;

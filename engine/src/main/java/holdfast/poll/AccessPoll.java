@@ -1,4 +1,4 @@
-package holdfast.run;
+package holdfast.poll;
 
 import holdfast.access.AccessLog;
 import holdfast.access.ClusterAccess;
@@ -10,6 +10,13 @@ import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Membership;
+import holdfast.run.Alias;
+import holdfast.run.ClusterKey;
+import holdfast.run.Clusters;
+import holdfast.run.Machine;
+import holdfast.run.NodeAnswers;
+import holdfast.run.NodeReader;
+import holdfast.run.Progress;
 import holdfast.session.Sessions;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,9 +1,9 @@
-package holdfast.run;
+package holdfast.poll;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.node.Target;
-import holdfast.run.SilentMembers.Seat;
+import holdfast.poll.SilentMembers.Seat;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

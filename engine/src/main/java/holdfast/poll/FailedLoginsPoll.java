@@ -1,10 +1,12 @@
-package holdfast.run;
+package holdfast.poll;
 
 import holdfast.access.FailedLogins;
 import holdfast.inventory.Assignment;
 import holdfast.probe.Probe;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
+import holdfast.run.NodeReader;
+import holdfast.run.Progress;
 import holdfast.session.Sessions;
 import java.util.List;
 

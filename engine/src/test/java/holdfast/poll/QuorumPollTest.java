@@ -1,4 +1,4 @@
-package holdfast.run;
+package holdfast.poll;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

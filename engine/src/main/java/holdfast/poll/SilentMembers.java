@@ -1,4 +1,4 @@
-package holdfast.run;
+package holdfast.poll;
 
 import holdfast.node.Target;
 import holdfast.text.Cidr;

@@ -1,4 +1,4 @@
-package holdfast.run;
+package holdfast.poll;
 
 import holdfast.node.Connection;
 import holdfast.node.Connector;

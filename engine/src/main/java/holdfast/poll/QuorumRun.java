@@ -1,4 +1,4 @@
-package holdfast.run;
+package holdfast.poll;
 
 import holdfast.probe.Reading;
 import holdfast.proxmox.HighAvailability;

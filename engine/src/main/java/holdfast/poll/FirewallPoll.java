@@ -1,4 +1,4 @@
-package holdfast.run;
+package holdfast.poll;
 
 import holdfast.inventory.Assignment;
 import holdfast.netfilter.Answer;
@@ -8,6 +8,8 @@ import holdfast.netfilter.PacketFilter;
 import holdfast.netfilter.Transport;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
+import holdfast.run.NodeReader;
+import holdfast.run.Progress;
 import holdfast.session.Sessions;
 import java.net.InetAddress;
 import java.util.List;

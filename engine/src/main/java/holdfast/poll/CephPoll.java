@@ -1,4 +1,4 @@
-package holdfast.run;
+package holdfast.poll;
 
 import holdfast.inventory.Assignment;
 import holdfast.node.NodeException;
