@@ -3,7 +3,8 @@ package holdfast.cli;
 import holdfast.check.Check;
 import holdfast.checks.Catalogue;
 import holdfast.checks.TemplatesIndex;
-import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Commands;
+import holdfast.cli.console.Environment;
 import holdfast.cli.history.RunNames;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.scan.ScanCommand;
@@ -59,11 +60,11 @@ record Completion(String kind, Map<String, String> words) {
     }
 
     /** @param typed the words behind the program's name; the last is the one that is being typed, and may be empty */
-    static Completion of(Terminal terminal, List<String> typed) {
+    static Completion of(Environment environment, List<String> typed) {
         List<String> words = typed.isEmpty() ? List.of("") : typed;
         String last = words.get(words.size() - 1);
-        CommandLine root = Main.line(terminal, words.size() == 1 ? new String[0] : words.toArray(String[]::new));
-        Place place = Place.before(terminal, root, words.subList(0, words.size() - 1));
+        CommandLine root = Main.line(environment, words.size() == 1 ? new String[0] : words.toArray(String[]::new));
+        Place place = Place.before(environment, root, words.subList(0, words.size() - 1));
         if (place.awaiting().isPresent()) {
             return value(place, place.awaiting().get(), "", last);
         }
@@ -108,9 +109,14 @@ record Completion(String kind, Map<String, String> words) {
      * @param inventory the values of {@code -i} so far
      */
     private record Place(
-            CommandSpec verb, Optional<ArgSpec> awaiting, int positionals, boolean literal, List<String> inventory) {
+            Environment environment,
+            CommandSpec verb,
+            Optional<ArgSpec> awaiting,
+            int positionals,
+            boolean literal,
+            List<String> inventory) {
 
-        static Place before(Terminal terminal, CommandLine root, List<String> words) {
+        static Place before(Environment environment, CommandLine root, List<String> words) {
             CommandSpec verb = root.getCommandSpec();
             Optional<ArgSpec> awaiting = Optional.empty();
             List<String> inventory = new ArrayList<>();
@@ -125,7 +131,10 @@ record Completion(String kind, Map<String, String> words) {
                 } else if (!literal && word.equals("--")) {
                     // Behind it schedule takes what a scan does.
                     boolean scan = verb.qualifiedName().contains(" schedule ");
-                    verb = scan ? new CommandLine(new ScanCommand(terminal)).getCommandSpec() : verb;
+                    verb = scan
+                            ? new CommandLine(new ScanCommand(environment), Commands.factory(environment))
+                                    .getCommandSpec()
+                            : verb;
                     literal = !scan;
                 } else if (!literal && word.startsWith("-") && word.length() > 1) {
                     OptionSpec option = option(verb, word);
@@ -142,7 +151,7 @@ record Completion(String kind, Map<String, String> words) {
                     positionals++;
                 }
             }
-            return new Place(verb, awaiting, positionals, literal, inventory);
+            return new Place(environment, verb, awaiting, positionals, literal, inventory);
         }
 
         /** Of several short ones in a word the last may take a value. */
@@ -205,9 +214,9 @@ record Completion(String kind, Map<String, String> words) {
             case "TAG" -> listed(tags(), before, begun);
             case "RUN", "EARLIER", "LATER" ->
                 place.verb().name().equals("undo") || place.verb().name().equals("fix")
-                        ? starting(RunNames.changing(), before, begun)
-                        : runs(argument, before, begun);
-            case "NODE", "PATTERN" -> listed(NodeNames.of(place.inventory()), before, begun);
+                        ? starting(RunNames.changing(place.environment()), before, begun)
+                        : runs(place, argument, before, begun);
+            case "NODE", "PATTERN" -> listed(NodeNames.of(place.environment(), place.inventory()), before, begun);
             case "NAME" ->
                 argument instanceof PositionalParamSpec && place.verb().name().equals("templates")
                         ? starting(
@@ -223,10 +232,10 @@ record Completion(String kind, Map<String, String> words) {
         };
     }
 
-    private static Completion runs(ArgSpec argument, String before, String begun) {
+    private static Completion runs(Place place, ArgSpec argument, String before, String begun) {
         // A report's file is a run, too; its name has a slash or an ending, and no run's id has.
         boolean report = argument instanceof PositionalParamSpec && (begun.contains("/") || begun.contains("."));
-        return report && before.isEmpty() ? FILES : starting(RunNames.newest(), before, begun);
+        return report && before.isEmpty() ? FILES : starting(RunNames.newest(place.environment()), before, begun);
     }
 
     private static Map<String, String> checks() {

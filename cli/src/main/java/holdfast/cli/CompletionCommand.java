@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.Choice;
@@ -53,16 +54,18 @@ final class CompletionCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private CommandSpec spec;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    CompletionCommand(Terminal terminal) {
-        this.terminal = terminal;
+    CompletionCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
     public Integer call() {
         if (candidates) {
-            terminal.out().print(Completion.of(terminal, words).text());
+            terminal.out().print(Completion.of(environment, words).text());
             return 0;
         }
         if (words.size() != 1) {

@@ -1,12 +1,12 @@
 package holdfast.cli;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.AnsibleOptions;
 import holdfast.cli.options.FormatOption;
-import holdfast.cli.options.StoreOptions;
 import holdfast.cli.settings.Key;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.Settings;
@@ -48,10 +48,12 @@ final class ConfigCommand implements Callable<Integer> {
     @Mixin
     private FormatOption format = new FormatOption();
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    ConfigCommand(Terminal terminal) {
-        this.terminal = terminal;
+    ConfigCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     private record Row(String key, String value, String source) {}
@@ -89,7 +91,7 @@ final class ConfigCommand implements Callable<Integer> {
                 .println("project:  " + settings.project().map(Path::toString).orElse("no holdfast.yml here or above"));
         terminal.out()
                 .println("An option counts most, then a variable HOLDFAST_…, then the project's file, then yours.");
-        settings.ignored().forEach(new Notices(terminal, false));
+        settings.ignored().forEach(new Notices(environment, false));
         return 0;
     }
 
@@ -108,7 +110,7 @@ final class ConfigCommand implements Callable<Integer> {
     }
 
     /** What stands for a key that nobody has set. */
-    private static String usual(Key key) {
+    private String usual(Key key) {
         return switch (key) {
             case INVENTORY -> {
                 List<String> sources = new AnsibleOptions().configuration().inventory();
@@ -117,7 +119,7 @@ final class ConfigCommand implements Callable<Integer> {
             case POLICY -> "baseline";
             case SSH_CONFIG -> "~/.ssh/config, /etc/ssh/ssh_config";
             case FORKS -> "as many as this machine and the way to the nodes bear";
-            case STORE -> StoreOptions.state().resolve("history.db").toString();
+            case STORE -> environment.state().resolve("history.db").toString();
             case NOTIFY_SMTP -> "this machine's sendmail";
             case TEMPLATES, NOTIFY, NOTIFY_ON, NOTIFY_PASSWORD, NOTIFY_FROM, NOTIFY_SECRET, NOTIFY_CA, TRUST -> "-";
         };

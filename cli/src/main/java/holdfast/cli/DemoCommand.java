@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -47,10 +48,12 @@ final class DemoCommand implements Callable<Integer> {
     @Mixin
     private ColourOption colours = new ColourOption();
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    DemoCommand(Terminal terminal) {
-        this.terminal = terminal;
+    DemoCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -89,7 +92,7 @@ final class DemoCommand implements Callable<Integer> {
             if (colours.off) {
                 words.add("--no-color");
             }
-            int code = Main.run(terminal, words.toArray(String[]::new));
+            int code = Main.run(environment, words.toArray(String[]::new));
             terminal.out().println();
             // On a busy machine a node may answer too late for a check: it stays worth trying.
             if (code > 1 && !(keep && code == 3)) {

@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
@@ -106,18 +107,20 @@ final class InitCommand implements Callable<Integer> {
     private boolean force;
 
     @Mixin
-    private SshOptionGroup ssh = new SshOptionGroup();
+    private SshOptionGroup ssh;
 
     @Mixin
-    private StoreOptions store = new StoreOptions();
+    private StoreOptions store;
 
     @Mixin
     private ColourOption colours = new ColourOption();
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    InitCommand(Terminal terminal) {
-        this.terminal = terminal;
+    InitCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -318,7 +321,7 @@ final class InitCommand implements Callable<Integer> {
 
     /** Nodes of the scan that was just stored that could not be read. */
     private List<String> unread() {
-        try (Archive archive = Archive.existing(store, new Notices(terminal, false))) {
+        try (Archive archive = Archive.existing(store, new Notices(environment, false))) {
             return archive.run(Archive.LAST).nodes().stream()
                     .filter(node -> node.state() != NodeResult.State.OK)
                     .map(NodeResult::name)
@@ -343,7 +346,7 @@ final class InitCommand implements Callable<Integer> {
             all.add("--no-color");
         }
         terminal.out().flush();
-        return Main.run(terminal, all.toArray(String[]::new));
+        return Main.run(environment, all.toArray(String[]::new));
     }
 
     private void say(String line) {

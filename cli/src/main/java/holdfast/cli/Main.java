@@ -4,6 +4,7 @@ import holdfast.cli.access.AccessCommand;
 import holdfast.cli.backup.BackupCommand;
 import holdfast.cli.console.Awaited;
 import holdfast.cli.console.Commands;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -88,7 +89,8 @@ public final class Main implements Runnable {
 
     /** Starts the program and ends the process with its exit code. */
     public static void main(String[] args) {
-        Terminal terminal = Terminal.ofProcess();
+        Environment environment = Environment.ofProcess();
+        Terminal terminal = environment.terminal();
         int code;
         if (args.length == 1 && (args[0].equals("--version") || args[0].equals("-V"))) {
             // Answered before picocli is loaded: half of its start-up time.
@@ -96,7 +98,7 @@ public final class Main implements Runnable {
             code = 0;
         } else {
             HeapTrimmer.start();
-            code = bounded(terminal, args);
+            code = bounded(environment, args);
         }
         terminal.out().flush();
         terminal.err().flush();
@@ -104,11 +106,13 @@ public final class Main implements Runnable {
     }
 
     /** Also the end of memory is no finding: a pipeline must not take it for one. */
-    private static int bounded(Terminal terminal, String... args) {
+    private static int bounded(Environment environment, String... args) {
         try {
-            return run(terminal, args);
+            return run(environment, args);
         } catch (OutOfMemoryError e) {
-            terminal.err()
+            environment
+                    .terminal()
+                    .err()
                     .println(
                             "holdfast: there is not enough memory for this; try JSON or CSV, fewer nodes with --limit or --shard, or -Xmx1g in _JAVA_OPTIONS");
             return ExitCode.BUG;
@@ -116,15 +120,16 @@ public final class Main implements Runnable {
     }
 
     /** Runs one command line and returns its exit code. */
-    public static int run(Terminal terminal, String... args) {
+    public static int run(Environment environment, String... args) {
         if (args.length > 0 && args[0].equals("help")) {
             // As git, ansible-galaxy and terraform have it.
             return run(
-                    terminal,
+                    environment,
                     Stream.concat(Arrays.stream(args).skip(1), Stream.of("--help"))
                             .toArray(String[]::new));
         }
-        CommandLine line = line(terminal, args);
+        Terminal terminal = environment.terminal();
+        CommandLine line = line(environment, args);
         line.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(terminal.err(), true, StandardCharsets.UTF_8));
         line.setColorScheme(CommandLine.Help.defaultColorScheme(
@@ -169,10 +174,10 @@ public final class Main implements Runnable {
     }
 
     /** The program as this command line needs it. */
-    static CommandLine line(Terminal terminal, String... args) {
+    static CommandLine line(Environment environment, String... args) {
         Command all = Objects.requireNonNull(Main.class.getAnnotation(Command.class), "it stands above");
-        return Commands.one(terminal, List.of(all.subcommands()), args)
-                .orElseGet(() -> Commands.literal(new CommandLine(new Main(), Commands.factory(terminal))));
+        return Commands.one(environment, List.of(all.subcommands()), args)
+                .orElseGet(() -> Commands.literal(new CommandLine(new Main(), Commands.factory(environment))));
     }
 
     @Override

@@ -1,6 +1,6 @@
 package holdfast.cli;
 
-import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Version;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ public final class Manual {
     /** The pages by their names. */
     static Map<String, String> pages() {
         Map<String, String> pages = new LinkedHashMap<>();
-        collect(Main.line(Terminal.ofProcess()), pages);
+        collect(Main.line(Environment.ofProcess()), pages);
         return pages;
     }
 

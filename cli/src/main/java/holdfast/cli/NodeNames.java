@@ -1,5 +1,7 @@
 package holdfast.cli;
 
+import holdfast.cli.console.Commands;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.inventory.Host;
@@ -18,16 +20,16 @@ import picocli.CommandLine.Mixin;
 final class NodeNames {
 
     @Mixin
-    private InventoryOptions inventory = new InventoryOptions();
+    private InventoryOptions inventory;
 
     /** @param sources as they were typed; none for the inventory of the settings */
-    static Map<String, String> of(List<String> sources) {
+    static Map<String, String> of(Environment environment, List<String> sources) {
         Map<String, String> names = new LinkedHashMap<>();
         try {
             NodeNames asked = new NodeNames();
             List<String> words = new ArrayList<>(List.of("--untrusted-inventory"));
             sources.forEach(source -> words.addAll(List.of("-i", Completion.home(source))));
-            new CommandLine(asked).parseArgs(words.toArray(String[]::new));
+            new CommandLine(asked, Commands.factory(environment)).parseArgs(words.toArray(String[]::new));
             Inventory loaded = asked.inventory.load();
             loaded.hosts().forEach(host -> names.put(host.name(), "in " + String.join(", ", groups(host))));
             loaded.groups().forEach((name, group) -> names.putIfAbsent(name, "a group"));

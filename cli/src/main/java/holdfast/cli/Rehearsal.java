@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.settings.Settings;
 import java.io.OutputStream;
@@ -24,12 +25,13 @@ public final class Rehearsal {
     /** Whether everything went as it should, so that the cache is worth keeping. */
     private static boolean run(String inventory, String config, String store) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        Terminal terminal = new Terminal(nowhere, nowhere, false, false, true, true, 100);
+        Environment silent =
+                Environment.ofProcess().with(new Terminal(nowhere, nowhere, false, false, true, true, 100));
         String[] first = {"scan", "-i", inventory, "-F", config, "--store", store};
         String[] again = {"scan", "-i", inventory, "-F", config, "--store", store, "--format", "json", "-f", "1"};
-        return isWhole(Main.run(terminal, first))
-                && isWhole(Main.run(terminal, again))
-                && Main.run(terminal, "quorum", "-i", inventory, "-F", config) == 0;
+        return isWhole(Main.run(silent, first))
+                && isWhole(Main.run(silent, again))
+                && Main.run(silent, "quorum", "-i", inventory, "-F", config) == 0;
     }
 
     /** Something is wrong there, and on a busy machine (3) a node may have left a question open. */

@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.lab.embedded.PracticeCluster;
@@ -53,7 +54,9 @@ public final class RehearsalNodes {
     private static void help(Path file, boolean colour) throws IOException {
         try (OutputStream out = Files.newOutputStream(file)) {
             PrintStream text = new PrintStream(out, true, StandardCharsets.UTF_8);
-            Main.run(new Terminal(text, text, true, false, colour, true, Main.HELP_WIDTH), "--help");
+            Main.run(
+                    Environment.ofProcess().with(new Terminal(text, text, true, false, colour, true, Main.HELP_WIDTH)),
+                    "--help");
         }
     }
 }

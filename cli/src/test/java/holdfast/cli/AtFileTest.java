@@ -2,7 +2,7 @@ package holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +75,7 @@ final class AtFileTest {
     void aGroupOfUsersIsNoFile() throws IOException {
         String group = "@" + file("ops", "nobody@pve\n");
         String[] words = {"access", "matrix", "--subject", group};
-        ParseResult matrix = Main.line(Terminal.ofProcess(), words)
+        ParseResult matrix = Main.line(Environment.ofProcess(), words)
                 .parseArgs(words)
                 .subcommand()
                 .subcommand();

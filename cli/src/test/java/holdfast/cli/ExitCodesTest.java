@@ -2,7 +2,7 @@ package holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ final class ExitCodesTest {
     @Test
     void thePageIsWhatTheVerbsSay() throws IOException {
         SortedMap<String, Map<String, String>> all = new TreeMap<>();
-        collect(Main.line(Terminal.ofProcess()), all);
+        collect(Main.line(Environment.ofProcess()), all);
         StringBuilder page = new StringBuilder("""
                 <!-- Generated from the verbs' help: edit that, then run the tests with -Dgolden.write=true. -->
                 # Exit codes

@@ -68,21 +68,10 @@ public final class GoldenTest {
                 "-F",
                 cluster.sshConfig().toString()));
         words.addAll(List.of(more));
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
         // So wide that no line breaks where a directory's name decides.
-        int code = Main.run(
-                new Terminal(
-                        new PrintStream(out, true, StandardCharsets.UTF_8),
-                        new PrintStream(err, true, StandardCharsets.UTF_8),
-                        false,
-                        false,
-                        false,
-                        true,
-                        400),
-                words.toArray(String[]::new));
-        assertThat(err.toString(StandardCharsets.UTF_8)).isEmpty();
-        compare(name, code, settled(out.toString(StandardCharsets.UTF_8), cluster));
+        Invocation scan = Program.of(cluster).runWithColumns(400, words.toArray(String[]::new));
+        assertThat(scan.err()).isEmpty();
+        compare(name, scan.code(), settled(scan.out(), cluster));
     }
 
     @Test

@@ -3,7 +3,7 @@ package holdfast.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ final class HelpTest {
 
     static Stream<String> verbs() {
         List<String> names = new ArrayList<>();
-        collect(Main.line(Terminal.ofProcess()).getCommandSpec(), names);
+        collect(Main.line(Environment.ofProcess()).getCommandSpec(), names);
         return names.stream();
     }
 
@@ -36,7 +36,7 @@ final class HelpTest {
     }
 
     private static CommandSpec find(String verb) {
-        CommandLine line = Main.line(Terminal.ofProcess());
+        CommandLine line = Main.line(Environment.ofProcess());
         for (String name : verb.split(" ")) {
             line = name.equals("holdfast")
                     ? line
@@ -78,7 +78,7 @@ final class HelpTest {
                     if (!call.isBlank()) {
                         count++;
                         String[] typed = call.strip().split("\n");
-                        CommandLine line = Main.line(Terminal.ofProcess(), typed);
+                        CommandLine line = Main.line(Environment.ofProcess(), typed);
                         line.setCaseInsensitiveEnumValuesAllowed(true);
                         assertThat(line.parseArgs(typed).errors()).as(example).isEmpty();
                     }

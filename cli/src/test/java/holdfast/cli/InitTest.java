@@ -27,7 +27,7 @@ class InitTest extends OwnState {
                 "--known-hosts",
                 directory.resolve("known_hosts").toString()));
         words.addAll(List.of(more));
-        return Invocation.of(words.toArray(String[]::new));
+        return program().run(words.toArray(String[]::new));
     }
 
     @Test
@@ -50,10 +50,10 @@ class InitTest extends OwnState {
                     .toList();
             assertThat(next).hasSize(3);
             // They work as they are printed.
-            Invocation since = Invocation.of(next.get(1).split(" "));
+            Invocation since = program().run(next.get(1).split(" "));
             assertThat(since.out()).contains("since the approved run").contains("nothing has changed");
             assertThat(since.code()).isZero();
-            assertThat(Invocation.of(next.get(0).split(" ")).code()).isLessThan(2);
+            assertThat(program().run(next.get(0).split(" ")).code()).isLessThan(2);
         }
     }
 
@@ -77,7 +77,7 @@ class InitTest extends OwnState {
             assertThat(init(cluster, "--yes", "--admin-network", "192.0.2.0/33").err())
                     .contains("192.0.2.0/33");
             assertThat(init(cluster, "--yes", "--break-glass", "a b").err()).contains("not a user name");
-            assertThat(Invocation.of("init", "--yes").err()).contains("name a member");
+            assertThat(program().run("init", "--yes").err()).contains("name a member");
             assertThat(directory.resolve("fleet")).doesNotExist();
             assertThat(cluster.node(1).commands()).isEmpty();
         }

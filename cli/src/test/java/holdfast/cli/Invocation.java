@@ -1,9 +1,5 @@
 package holdfast.cli;
 
-import holdfast.cli.console.Terminal;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -15,22 +11,15 @@ import tools.jackson.databind.json.JsonMapper;
  * @param code the exit code
  * @param out what went to standard output
  * @param err what went to standard error
+ * @param program what ran it
  */
-public record Invocation(int code, String out, String err) {
+public record Invocation(int code, String out, String err, Program program) {
 
+    /** Runs a command line with an empty state directory that is removed afterwards. */
     public static Invocation of(String... args) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Terminal terminal = new Terminal(
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8),
-                false,
-                false,
-                false,
-                true,
-                100);
-        int code = Main.run(terminal, args);
-        return new Invocation(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        try (TemporaryDirectory state = TemporaryDirectory.create()) {
+            return Program.in(state.path()).run(args);
+        }
     }
 
     public JsonNode json() {

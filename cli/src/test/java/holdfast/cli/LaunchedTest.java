@@ -37,15 +37,15 @@ final class LaunchedTest extends OwnState {
         Files.writeString(directory.resolve("policy.yml"), "sshd: { break_glass: [ops] }\n");
     }
 
-    private static String toUndo(String said) {
-        Matcher command = Pattern.compile("to undo: +\\./holdfast undo (\\S+)").matcher(said);
+    private static String toUndo(String program, String said) {
+        Matcher command = Pattern.compile("to undo: +" + Pattern.quote(program) + " undo (\\S+)")
+                .matcher(said);
         assertThat(command.find()).as(said).isTrue();
         return command.group(1);
     }
 
     @Test
     void whatARunPrintsToUndoItWorksFromAnyDirectory() throws IOException, InterruptedException {
-        System.setProperty("holdfast.program", "./holdfast");
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             lay(cluster);
             cluster.node(1).file("/state/sudo", "ops\n");
@@ -71,16 +71,14 @@ final class LaunchedTest extends OwnState {
             Map<String, String> after = FixBench.configuration(cluster.node(1));
             assertThat(after).isNotEqualTo(before);
             // This process was started elsewhere.
-            Invocation undone = Invocation.of("undo", toUndo(fixed.said()), "--yes");
+            Invocation undone = program().run("undo", toUndo("./holdfast", fixed.said()), "--yes");
             assertThat(undone.code()).as(undone.out() + undone.err()).isZero();
             assertThat(FixBench.configuration(cluster.node(1))).isEqualTo(before);
-            Invocation again = Invocation.of("undo", toUndo(undone.out()), "--yes");
+            Invocation again = program().run("undo", toUndo("holdfast", undone.out()), "--yes");
             assertThat(again.code()).as(again.out() + again.err()).isZero();
             assertThat(FixBench.configuration(cluster.node(1))).isEqualTo(after);
-            Invocation last = Invocation.of("undo", "last", "--check");
+            Invocation last = program().run("undo", "last", "--check");
             assertThat(last.out()).as(last.err()).contains("remove");
-        } finally {
-            System.clearProperty("holdfast.program");
         }
     }
 

@@ -75,7 +75,6 @@ final class SecretsStayTest {
 
     @BeforeEach
     void remember() throws IOException {
-        System.setProperty("holdfast.state", directory.resolve("state").toString());
         cluster = TokenNodes.start(3).access(LargeAccess.at(Instant.now(), 8));
         PLANTED.forEach((path, text) -> cluster.share(path, text.formatted(LargeAccess.SECRET)));
         for (PracticeNode node : cluster.nodes()) {
@@ -116,7 +115,6 @@ final class SecretsStayTest {
 
     @AfterEach
     void forget() {
-        System.clearProperty("holdfast.state");
         cluster.close();
     }
 
@@ -125,7 +123,7 @@ final class SecretsStayTest {
         if (!words[0].equals("history")) {
             all.addAll(with(cluster));
         }
-        Invocation one = Invocation.of(all.toArray(String[]::new));
+        Invocation one = Program.in(directory.resolve("state")).run(all);
         said.put(said.size() + " " + String.join(" ", words), one);
         return one;
     }

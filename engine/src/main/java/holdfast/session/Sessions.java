@@ -12,11 +12,11 @@ import java.util.function.Consumer;
 /**
  * How a run gets into its nodes and becomes root there.
  *
- * @param connector opens the connections; stays its owner's to close
+ * @param connector opens the connections, and is closed by {@link #close}
  * @param sudoPassword what -K asked for; empty where no password is given to sudo
  * @param time the controller's clock, that the nodes' are compared with
  */
-public record Sessions(Connector connector, Optional<Secret> sudoPassword, Clock time) {
+public record Sessions(Connector connector, Optional<Secret> sudoPassword, Clock time) implements AutoCloseable {
 
     /**
      * Opens a new connection, logs in, and makes sure that sudo's password is right where one is needed. Whether
@@ -50,5 +50,10 @@ public record Sessions(Connector connector, Optional<Secret> sudoPassword, Clock
     /** The same for a user whom the password for sudo does not belong to. */
     public Sessions withoutPassword() {
         return new Sessions(connector, Optional.empty(), time);
+    }
+
+    @Override
+    public void close() {
+        connector.close();
     }
 }

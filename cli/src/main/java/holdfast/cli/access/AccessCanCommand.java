@@ -62,7 +62,7 @@ public final class AccessCanCommand implements Callable<Integer> {
     private FormatOption format = new FormatOption();
 
     @Mixin
-    private AccessOptions options = new AccessOptions();
+    private AccessOptions options;
 
     private final Terminal terminal;
 
@@ -74,8 +74,8 @@ public final class AccessCanCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Terminal screen = options.screen.on(terminal);
         AccessRun.Question question = new AccessRun.Question(subject(), privilege, path);
-        List<Host> hosts = options.hosts(screen);
-        AccessRun run = options.ask(screen, hosts);
+        List<Host> hosts = options.hosts();
+        AccessRun run = options.ask(hosts);
         List<AccessRun.Answered> answers = run.can(question);
         AccessRun.Decision decision = run.decision(answers);
         if (format.json()) {

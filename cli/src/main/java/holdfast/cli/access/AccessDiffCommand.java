@@ -66,7 +66,7 @@ final class AccessDiffCommand implements Callable<Integer> {
     private ResultOptions result = new ResultOptions();
 
     @Mixin
-    private AccessOptions options = new AccessOptions();
+    private AccessOptions options;
 
     private final Terminal terminal;
 
@@ -79,11 +79,11 @@ final class AccessDiffCommand implements Callable<Integer> {
         Terminal screen = options.screen.on(terminal);
         String as = result.format(format, new Formats());
         Optional<OutputFile> file = result.file();
-        List<Host> hosts = options.hosts(screen);
+        List<Host> hosts = options.hosts();
         if (hosts.stream().allMatch(host -> host.policy().access().lists().isEmpty())) {
             throw new UsageError("the policy has no list of who should have access: " + MAKE_ONE);
         }
-        AccessRun run = options.ask(screen, hosts);
+        AccessRun run = options.ask(hosts);
         List<AccessRun.Compared> found = run.diff();
         String text = switch (as) {
             case "json" -> AccessReport.diff(run, found);

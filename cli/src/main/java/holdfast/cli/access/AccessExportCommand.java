@@ -69,7 +69,7 @@ final class AccessExportCommand implements Callable<Integer> {
     private ResultOptions result = new ResultOptions();
 
     @Mixin
-    private AccessOptions options = new AccessOptions();
+    private AccessOptions options;
 
     private final Terminal terminal;
 
@@ -85,8 +85,8 @@ final class AccessExportCommand implements Callable<Integer> {
             throw new UsageError("--output: a policy file whose name ends in .json is read as JSON: call it .yml");
         }
         Optional<OutputFile> file = result.file();
-        List<Host> hosts = options.hosts(screen);
-        AccessRun run = options.ask(screen, hosts);
+        List<Host> hosts = options.hosts();
+        AccessRun run = options.ask(hosts);
         AccessView view = new AccessView(screen);
         List<AccessList> lists = new ArrayList<>();
         boolean whole = run.polled().unplaced().isEmpty();

@@ -3,8 +3,8 @@ package holdfast.cli.access;
 import holdfast.access.FailedLogins;
 import holdfast.access.FailedLogins.Breach;
 import holdfast.access.FailedLogins.Failure;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
-import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
@@ -15,14 +15,10 @@ import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.Time;
 import holdfast.inventory.Host;
-import holdfast.node.Connector;
-import holdfast.node.Secret;
 import holdfast.poll.FailedLoginsPoll;
 import holdfast.probe.Reading;
 import holdfast.report.FailedLoginsReport;
-import holdfast.session.Sessions;
 import holdfast.text.Clean;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -31,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,7 +69,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
     private Duration since = Duration.ofHours(24);
 
     @Mixin
-    private InventoryOptions inventory = new InventoryOptions();
+    private InventoryOptions inventory;
 
     @Mixin
     private ForksOption forks = new ForksOption();
@@ -86,32 +81,31 @@ public final class AccessFailuresCommand implements Callable<Integer> {
     private ScreenOptions view = new ScreenOptions();
 
     @Mixin
-    private SshOptionGroup ssh = new SshOptionGroup();
+    private SshOptionGroup ssh;
 
+    private final Environment environment;
     private final Terminal terminal;
 
     /** A failure with the node that tells it. */
     private record Row(String node, Failure failure) {}
 
-    AccessFailuresCommand(Terminal terminal) {
-        this.terminal = terminal;
+    AccessFailuresCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
     public Integer call() throws InterruptedException {
         Terminal screen = view.on(terminal);
         ssh.validate();
-        Notices notices = new Notices(screen, view.quiet);
+        Notices notices = new Notices(environment, view.quiet);
         List<Host> hosts = inventory.selectMembers(notices);
-        LiveProgress progress = notices.progress();
-        Optional<Secret> sudoPassword = ssh.sudoPassword(screen);
         int hours = (int) Math.max(1, (since.toMinutes() + 59) / 60);
-        List<FailedLoginsPoll.OfNode> nodes;
-        try (Connector connector = ssh.connector(screen, progress, notices);
-                LiveProgress live = progress.start(hosts.size())) {
-            nodes = new FailedLoginsPoll(new Sessions(connector, sudoPassword, Clock.systemUTC()), forks.visits(), live)
-                    .ask(ssh.assignments(hosts, notices, notices.once(false)), hours);
-        }
+        List<FailedLoginsPoll.OfNode> nodes = ssh.on(
+                hosts,
+                notices,
+                (sessions, members, progress) ->
+                        new FailedLoginsPoll(sessions, forks.visits(), progress).ask(members, hours));
         if (format.json()) {
             screen.out().print(FailedLoginsReport.of(nodes));
         } else {

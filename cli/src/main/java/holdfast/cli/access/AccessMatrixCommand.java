@@ -92,7 +92,7 @@ final class AccessMatrixCommand implements Callable<Integer> {
     private ResultOptions result = new ResultOptions();
 
     @Mixin
-    private AccessOptions options = new AccessOptions();
+    private AccessOptions options;
 
     private final Terminal terminal;
 
@@ -106,8 +106,8 @@ final class AccessMatrixCommand implements Callable<Integer> {
         String as = result.format(format, new Formats());
         AccessRun.Wanted wanted = wanted();
         Optional<OutputFile> file = result.file();
-        List<Host> hosts = options.hosts(screen);
-        AccessRun run = options.ask(screen, hosts);
+        List<Host> hosts = options.hosts();
+        AccessRun run = options.ask(hosts);
         List<AccessRun.Matrix> found = run.matrix(wanted);
         String text = switch (as) {
             case "json" -> AccessReport.matrix(run, wanted, found);

@@ -2,6 +2,7 @@ package holdfast.cli.backup;
 
 import holdfast.backup.ConfigCopy;
 import holdfast.backup.NoCopyException;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
@@ -64,10 +65,12 @@ public final class BackupCheckCommand implements Callable<Integer> {
     @Mixin
     private ScreenOptions view = new ScreenOptions();
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    BackupCheckCommand(Terminal terminal) {
-        this.terminal = terminal;
+    BackupCheckCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -109,7 +112,7 @@ public final class BackupCheckCommand implements Callable<Integer> {
         }
     }
 
-    private static void show(Terminal screen, String name, ConfigCopy copy) {
+    private void show(Terminal screen, String name, ConfigCopy copy) {
         PrintStream out = screen.out();
         out.println(
                 "%s: %s".formatted(copy.whole() ? screen.paint("whole", "32") : screen.paint("damaged", "31"), name));
@@ -152,8 +155,8 @@ public final class BackupCheckCommand implements Callable<Integer> {
         return number + " " + what + (number == 1 ? "" : "s");
     }
 
-    private static String age(Instant made) {
-        Duration age = Duration.between(made, Instant.now());
+    private String age(Instant made) {
+        Duration age = Duration.between(made, environment.now());
         return age.toDays() > 1
                 ? age.toDays() + " days"
                 : age.toHours() > 1 ? age.toHours() + " hours" : age.toMinutes() + " minutes";

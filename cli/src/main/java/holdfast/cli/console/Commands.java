@@ -1,6 +1,7 @@
 package holdfast.cli.console;
 
 import java.lang.reflect.Constructor;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -29,11 +30,11 @@ public final class Commands {
      * @param verbs where it is looked for
      * @return empty when it is none of them
      */
-    public static Optional<CommandLine> one(Terminal terminal, List<Class<?>> verbs, String... words) {
+    public static Optional<CommandLine> one(Environment environment, List<Class<?>> verbs, String... words) {
         for (Class<?> verb : verbs) {
             Command one = verb.getAnnotation(Command.class);
             if (words.length > 0 && one != null && one.name().equals(words[0])) {
-                CommandLine.IFactory factory = factory(terminal);
+                CommandLine.IFactory factory = factory(environment);
                 return Optional.of(
                         literal(new CommandLine(new Alone(), factory).addSubcommand(new CommandLine(verb, factory))));
             }
@@ -60,21 +61,23 @@ public final class Commands {
         return problem.getCause() instanceof UsageError usage ? usage.why() : String.valueOf(problem.getMessage());
     }
 
-    /** Gives every command the terminal. */
-    public static CommandLine.IFactory factory(Terminal terminal) {
-        return new Factory(terminal);
+    /** Passes the environment, or its terminal, to each command and option group whose constructor takes it. */
+    public static CommandLine.IFactory factory(Environment environment) {
+        return new Factory(environment);
     }
 
-    private record Factory(Terminal terminal) implements CommandLine.IFactory {
+    private record Factory(Environment environment) implements CommandLine.IFactory {
         @Override
         public <K> K create(Class<K> type) throws Exception {
-            try {
-                Constructor<K> constructor = type.getDeclaredConstructor(Terminal.class);
-                constructor.setAccessible(true);
-                return constructor.newInstance(terminal);
-            } catch (NoSuchMethodException e) {
-                return CommandLine.defaultFactory().create(type);
+            for (Constructor<?> constructor : type.getDeclaredConstructors()) {
+                for (Object argument : List.of(environment, environment.terminal())) {
+                    if (Arrays.equals(constructor.getParameterTypes(), new Class<?>[] {argument.getClass()})) {
+                        constructor.setAccessible(true);
+                        return type.cast(constructor.newInstance(argument));
+                    }
+                }
             }
+            return CommandLine.defaultFactory().create(type);
         }
     }
 }

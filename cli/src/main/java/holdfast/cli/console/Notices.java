@@ -8,15 +8,23 @@ import java.util.function.Consumer;
 /** Notes on standard error, each once, beside the live line. */
 public final class Notices implements Consumer<String> {
 
+    private final Environment environment;
     private final boolean quiet;
     private final boolean person;
     private final LiveProgress progress;
     private final Set<String> told = ConcurrentHashMap.newKeySet();
 
-    public Notices(Terminal screen, boolean quiet) {
+    public Notices(Environment environment, boolean quiet) {
+        Terminal screen = environment.terminal();
+        this.environment = environment;
         this.quiet = quiet;
         this.person = screen.errIsTerminal();
         this.progress = new LiveProgress(screen, !quiet && screen.errIsTerminal());
+    }
+
+    /** The environment of the command that these notes belong to. */
+    public Environment environment() {
+        return environment;
     }
 
     public LiveProgress progress() {
@@ -30,7 +38,7 @@ public final class Notices implements Consumer<String> {
      */
     public Consumer<String> once(boolean again) {
         return notice -> {
-            if (again || quiet || !person || ReadNotes.add(notice)) {
+            if (again || quiet || !person || ReadNotes.add(environment, notice)) {
                 accept(notice);
             }
         };

@@ -20,10 +20,10 @@ final class ReadNotes {
     private ReadNotes() {}
 
     /** Whether it is new to him; it is from now on known. Where that cannot be remembered, each note is new. */
-    static boolean add(String notice) {
+    static boolean add(Environment environment, String notice) {
         try {
             String digest = digest(notice);
-            Path file = StateDirectory.path().resolve("notes");
+            Path file = environment.state().resolve("notes");
             List<String> known = new ArrayList<>(Files.exists(file) ? Files.readAllLines(file) : List.of());
             if (known.contains(digest)) {
                 return false;

@@ -1,6 +1,5 @@
 package holdfast.cli.console;
 
-import holdfast.journal.Runs;
 import holdfast.schedule.Schedule;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -12,13 +11,8 @@ public final class StateDirectory {
 
     private StateDirectory() {}
 
-    /** The runs of the user who started this process; tests set the property {@code holdfast.state}. */
-    public static Runs runs() {
-        return new Runs(path().resolve("runs"));
-    }
-
-    /** The state of the user who started this process. */
-    public static Path path() {
+    /** The state directory of the user who started this process, unless the property {@code holdfast.state} names one. */
+    static Path ofProcess() {
         String chosen = System.getProperty("holdfast.state", "");
         return chosen.isEmpty() ? of(System.getenv()) : Path.of(chosen);
     }

@@ -1,7 +1,7 @@
 package holdfast.cli.firewall;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
-import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -13,17 +13,12 @@ import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Host;
 import holdfast.netfilter.Transport;
-import holdfast.node.Connector;
-import holdfast.node.Secret;
-import holdfast.poll.FirewallPoll;
 import holdfast.poll.FirewallPoll.Decision;
+import holdfast.poll.FirewallPoll;
 import holdfast.report.FirewallReport;
-import holdfast.session.Sessions;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
-import java.time.Clock;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -65,7 +60,7 @@ public final class FirewallCanCommand implements Callable<Integer> {
     private String port = "";
 
     @Mixin
-    private InventoryOptions inventory = new InventoryOptions();
+    private InventoryOptions inventory;
 
     @Mixin
     private ForksOption forks = new ForksOption();
@@ -77,12 +72,14 @@ public final class FirewallCanCommand implements Callable<Integer> {
     private ScreenOptions view = new ScreenOptions();
 
     @Mixin
-    private SshOptionGroup ssh = new SshOptionGroup();
+    private SshOptionGroup ssh;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    FirewallCanCommand(Terminal terminal) {
-        this.terminal = terminal;
+    FirewallCanCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -90,16 +87,13 @@ public final class FirewallCanCommand implements Callable<Integer> {
         Terminal screen = view.on(terminal);
         FirewallPoll.Question question = question();
         ssh.validate();
-        Notices notices = new Notices(screen, view.quiet);
+        Notices notices = new Notices(environment, view.quiet);
         List<Host> hosts = inventory.selectMembers(notices);
-        LiveProgress progress = notices.progress();
-        Optional<Secret> sudoPassword = ssh.sudoPassword(screen);
-        List<FirewallPoll.Answered> answers;
-        try (Connector connector = ssh.connector(screen, progress, notices);
-                LiveProgress live = progress.start(hosts.size())) {
-            answers = new FirewallPoll(new Sessions(connector, sudoPassword, Clock.systemUTC()), forks.visits(), live)
-                    .ask(ssh.assignments(hosts, notices, notices.once(false)), question);
-        }
+        List<FirewallPoll.Answered> answers = ssh.on(
+                hosts,
+                notices,
+                (sessions, nodes, progress) ->
+                        new FirewallPoll(sessions, forks.visits(), progress).ask(nodes, question));
         if (format.json()) {
             screen.out().print(FirewallReport.can(question, answers));
         } else {

@@ -5,7 +5,6 @@ import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OnInterrupt;
 import holdfast.cli.console.Operator;
-import holdfast.cli.console.StateDirectory;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
@@ -140,7 +139,7 @@ final class ChangeOperation implements AutoCloseable {
             for (TargetPlan target : plan.changing()) {
                 recorded(() -> {
                     record(new Entry.Finished(
-                            Instant.now(), target.target(), State.NOT_TOUCHED, "the operator said no"));
+                            notices.environment().now(), target.target(), State.NOT_TOUCHED, "the operator said no"));
                     return true;
                 });
             }
@@ -204,7 +203,7 @@ final class ChangeOperation implements AutoCloseable {
 
     private void begin(Scope scope) {
         try {
-            journal = StateDirectory.runs().create(id);
+            journal = notices.environment().runs().create(id);
             record(new Entry.Started(
                     started,
                     id,
@@ -222,7 +221,7 @@ final class ChangeOperation implements AutoCloseable {
                     Optional.of(scope.options()),
                     Optional.of(scope.directory().toString())));
             for (String node : fixing.check ? List.<String>of() : scope.unreached()) {
-                record(new Entry.Finished(Instant.now(), node, State.REFUSED, "it could not be asked"));
+                record(new Entry.Finished(notices.environment().now(), node, State.REFUSED, "it could not be asked"));
             }
         } catch (JournalException e) {
             throw new UsageError(e.why() + "; nothing was changed");
@@ -259,7 +258,7 @@ final class ChangeOperation implements AutoCloseable {
     int finish(Done done, Run run, Severity threshold, Archive archive, List<RunOptions.ReportFile> files) {
         int code = exitCode(done, run, threshold);
         try {
-            record(new Entry.Ended(Instant.now(), code));
+            record(new Entry.Ended(notices.environment().now(), code));
             Journal open = journal;
             if (open != null) {
                 open.close();

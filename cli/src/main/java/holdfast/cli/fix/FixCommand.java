@@ -2,9 +2,9 @@ package holdfast.cli.fix;
 
 import holdfast.check.Check;
 import holdfast.check.Severity;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
-import holdfast.cli.console.StateDirectory;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
@@ -23,14 +23,11 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
-import holdfast.node.Connector;
-import holdfast.node.Secret;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.run.Scan;
 import holdfast.session.Sessions;
 import holdfast.template.Templates;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -73,13 +70,13 @@ import picocli.CommandLine.Spec;
 public final class FixCommand implements Callable<Integer> {
 
     @Mixin
-    private InventoryOptions inventory = new InventoryOptions();
+    private InventoryOptions inventory;
 
     @Mixin
     private CheckSelection selection = new CheckSelection();
 
     @Mixin
-    private SshOptionGroup ssh = new SshOptionGroup();
+    private SshOptionGroup ssh;
 
     @Mixin
     private FixOptions fixing = new FixOptions();
@@ -91,7 +88,7 @@ public final class FixCommand implements Callable<Integer> {
     private RunOptions options = new RunOptions();
 
     @Mixin
-    private StoreOptions store = new StoreOptions();
+    private StoreOptions store;
 
     @Option(
             names = "--resume",
@@ -109,10 +106,12 @@ public final class FixCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private CommandSpec spec;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    FixCommand(Terminal terminal) {
-        this.terminal = terminal;
+    FixCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -129,23 +128,21 @@ public final class FixCommand implements Callable<Integer> {
         List<Host> hosts = inventory.select(loaded);
         List<String> gates = fixing.overrides(screen);
         Templates templates = ownTemplates.load();
-        Notices notices = new Notices(screen, options.screen.quiet);
+        Notices notices = new Notices(environment, options.screen.quiet);
         Consumer<String> facts = notices.once(options.verbose());
         // What is changed is said each time.
         inventory.chosen().forEach(notices);
         loaded.notices(hosts).forEach(facts);
-        Optional<Secret> sudoPassword = ssh.sudoPassword(screen);
-        Instant started = Instant.now();
+        Instant started = environment.now();
         String id = RunOptions.runId(started);
         List<Assignment> assignments = ssh.assignments(hosts, notices, facts).stream()
                 .map(node -> new Assignment(
                         former.located(node.target()), revoke ? node.policy().revokingInUse() : node.policy()))
                 .toList();
-        try (ChangeOperation operation =
+        try (Sessions sessions = ssh.sessions(notices);
+                ChangeOperation operation =
                         new ChangeOperation(screen, notices, options, fixing, spec, id, "fix", started, gates);
-                Archive archive = Archive.open(store, false, notices);
-                Connector connector = ssh.connector(screen, notices.progress(), notices)) {
-            Sessions sessions = new Sessions(connector, sudoPassword, Clock.systemUTC());
+                Archive archive = Archive.open(store, false, notices)) {
             Scan scan = new Scan(sessions, checks, options.forks.visits(), notices.progress(), templates)
                     .remembering(archive.past(/* deep= */ true))
                     .forFix();
@@ -176,12 +173,12 @@ public final class FixCommand implements Callable<Integer> {
                             id,
                             "fix",
                             started,
-                            Instant.now(),
+                            environment.now(),
                             options.context(inventory, hosts, selection.words()),
                             checks.stream().map(Check::id).toList(),
                             Changes.onNodes(after.nodes(), plan, done.outcomes()),
                             Changes.onClusters(after.clusters(), plan, done.outcomes()))
-                    .withWaivers(Waivers.reviewed(loaded, assignments, after));
+                    .withWaivers(Waivers.reviewed(loaded, assignments, after, started));
             int code = operation.finish(done, run, threshold, archive, files);
             InventoryNotice.after(done.outcomes(), inventory.sources).ifPresent(notices);
             return code;
@@ -190,7 +187,7 @@ public final class FixCommand implements Callable<Integer> {
 
     private FormerCommand resume(String wanted) {
         try {
-            RecordedRun run = StateDirectory.runs().read(wanted);
+            RecordedRun run = environment.runs().read(wanted);
             if (run.started().check() || !run.started().command().equals("fix")) {
                 throw new UsageError("--resume: %s was no fix that changed something".formatted(run.id()));
             }

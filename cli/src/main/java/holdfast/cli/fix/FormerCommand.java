@@ -1,7 +1,7 @@
 package holdfast.cli.fix;
 
 import holdfast.cli.console.Commands;
-import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Environment;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.TemplatesOption;
@@ -55,7 +55,7 @@ final class FormerCommand {
     private void parse(List<String> arguments) {
         try {
             String[] words = arguments.toArray(String[]::new);
-            Commands.one(Terminal.ofProcess(), CHANGING, words).ifPresent(line -> {
+            Commands.one(Environment.ofProcess(), CHANGING, words).ifPresent(line -> {
                 ParseResult parsed = line.parseArgs(words);
                 while (parsed.hasSubcommand()) {
                     parsed = parsed.subcommand();

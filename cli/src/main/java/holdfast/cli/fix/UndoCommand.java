@@ -1,9 +1,9 @@
 package holdfast.cli.fix;
 
 import holdfast.check.Severity;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
-import holdfast.cli.console.StateDirectory;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
@@ -20,12 +20,9 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
-import holdfast.node.Connector;
-import holdfast.node.Secret;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.session.Sessions;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -77,10 +74,10 @@ public final class UndoCommand implements Callable<Integer> {
     private String wanted;
 
     @Mixin
-    private InventoryOptions inventory = new InventoryOptions();
+    private InventoryOptions inventory;
 
     @Mixin
-    private SshOptionGroup ssh = new SshOptionGroup();
+    private SshOptionGroup ssh;
 
     @Mixin
     private FixOptions fixing = new FixOptions();
@@ -89,16 +86,18 @@ public final class UndoCommand implements Callable<Integer> {
     private RunOptions options = new RunOptions();
 
     @Mixin
-    private StoreOptions store = new StoreOptions();
+    private StoreOptions store;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private CommandSpec spec;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    UndoCommand(Terminal terminal) {
-        this.terminal = terminal;
+    UndoCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -121,7 +120,7 @@ public final class UndoCommand implements Callable<Integer> {
         Set<String> selected =
                 new LinkedHashSet<>(hosts.stream().map(Host::name).toList());
         List<String> gates = fixing.overrides(screen);
-        Notices notices = new Notices(screen, options.screen.quiet);
+        Notices notices = new Notices(environment, options.screen.quiet);
         Consumer<String> facts = notices.once(options.verbose());
         // What is changed is said each time.
         inventory.chosen().forEach(notices);
@@ -137,18 +136,16 @@ public final class UndoCommand implements Callable<Integer> {
         overtaken.forEach((target, later) -> notices.accept(
                 "%s: run %s is undone there already, and what stands there now is of run %s: undo that one"
                         .formatted(target, recorded.id(), later)));
-        Optional<Secret> sudoPassword = ssh.sudoPassword(screen);
-        Instant started = Instant.now();
+        Instant started = environment.now();
         String id = RunOptions.runId(started);
         // All of the inventory: a cluster's change is proved on its other members too.
         List<Assignment> assignments = ssh.assignments(loaded.hosts(), notices, facts).stream()
                 .map(node -> new Assignment(former.located(node.target()), node.policy()))
                 .toList();
-        try (ChangeOperation operation =
+        try (Sessions sessions = ssh.sessions(notices);
+                ChangeOperation operation =
                         new ChangeOperation(screen, notices, options, fixing, spec, id, "undo", started, gates);
-                Archive archive = Archive.open(store, false, notices);
-                Connector connector = ssh.connector(screen, notices.progress(), notices)) {
-            Sessions sessions = new Sessions(connector, sudoPassword, Clock.systemUTC());
+                Archive archive = Archive.open(store, false, notices)) {
             Plan plan = operation.watched(
                     selected.size(),
                     () -> new Undoer(sessions)
@@ -174,7 +171,7 @@ public final class UndoCommand implements Callable<Integer> {
                     id,
                     "undo",
                     started,
-                    Instant.now(),
+                    environment.now(),
                     options.context(inventory, hosts, ""),
                     List.of(),
                     nodes(plan, done.outcomes()),
@@ -186,8 +183,8 @@ public final class UndoCommand implements Callable<Integer> {
     private RecordedRun recorded() {
         try {
             RecordedRun run = wanted.equals(Archive.LAST)
-                    ? StateDirectory.runs().last()
-                    : StateDirectory.runs().read(wanted);
+                    ? environment.runs().last()
+                    : environment.runs().read(wanted);
             if (run.started().check()) {
                 throw new UsageError("%s was a dry run: it has changed nothing".formatted(run.id()));
             }
@@ -198,10 +195,11 @@ public final class UndoCommand implements Callable<Integer> {
     }
 
     /** The targets that were put back and changed again since, with the run that did that last. */
-    private static Map<String, String> overtaken(RecordedRun run) {
+    private Map<String, String> overtaken(RecordedRun run) {
         try {
             Map<String, String> overtaken = new TreeMap<>();
-            StateDirectory.runs()
+            environment
+                    .runs()
                     .undone(run)
                     .forEach((target, putBack) ->
                             putBack.changedAgain().ifPresent(later -> overtaken.put(target, later)));

@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
@@ -12,7 +13,6 @@ import holdfast.result.Finding;
 import holdfast.result.Run;
 import holdfast.store.StoreException;
 import holdfast.text.Clean;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -50,12 +50,14 @@ public final class ApproveCommand implements Callable<Integer> {
     private String who;
 
     @Mixin
-    private StoreOptions options = new StoreOptions();
+    private StoreOptions options;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    ApproveCommand(Terminal terminal) {
-        this.terminal = terminal;
+    ApproveCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -67,13 +69,13 @@ public final class ApproveCommand implements Callable<Integer> {
         if (wanted.equals(Archive.APPROVED) || wanted.contains("/") || wanted.endsWith(".json")) {
             throw new UsageError("approve takes a stored run: last, or an id that 'holdfast history' lists");
         }
-        try (Archive archive = Archive.existing(options, new Notices(terminal, false))) {
+        try (Archive archive = Archive.existing(options, new Notices(environment, false))) {
             Run run = archive.run(wanted);
             if (!run.command().equals("scan")) {
                 throw new UsageError("%s is a %s; approve a scan, which tells the state of everything that was selected"
                         .formatted(run.id(), Clean.line(run.command(), 20)));
             }
-            archive.store().approve(run.id(), name, why, Instant.now());
+            archive.store().approve(run.id(), name, why, environment.now());
             Counts counts = run.counts();
             terminal.out()
                     .println("approved %s of %s by %s: %s"

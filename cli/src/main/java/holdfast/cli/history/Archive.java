@@ -2,7 +2,6 @@ package holdfast.cli.history;
 
 import holdfast.access.ApiUse;
 import holdfast.cli.console.Notices;
-import holdfast.cli.console.StateDirectory;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
@@ -33,7 +32,6 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -336,7 +334,7 @@ public final class Archive implements AutoCloseable {
         try {
             Optional<JournalEnd> end = journal.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(StateDirectory.runs().end(journal.get()));
+                    : Optional.of(notices.environment().runs().end(journal.get()));
             addition.to(store.get(), end);
         } catch (JournalException e) {
             broken = true;
@@ -359,13 +357,15 @@ public final class Archive implements AutoCloseable {
             return made.apply(KnownClusters.NONE);
         }
         try {
-            store.get().unfinished(round, Instant.now()).ifPresent(before -> notices.trouble(left(before)));
+            store.get()
+                    .unfinished(round, notices.environment().now())
+                    .ifPresent(before -> notices.trouble(left(before)));
             return Division.read(
                     store.get()
                             .begin(
                                     round,
                                     shard.number(),
-                                    Instant.now(),
+                                    notices.environment().now(),
                                     known -> made.apply(known).text()),
                     round.shards());
         } catch (StoreException e) {
@@ -411,7 +411,8 @@ public final class Archive implements AutoCloseable {
         }
         try {
             Store open = store.get();
-            List<Integer> missing = open.addPart(round, shard.number(), part, Instant.now());
+            List<Integer> missing = open.addPart(
+                    round, shard.number(), part, notices.environment().now());
             if (!missing.isEmpty()) {
                 notices.accept("shard %s is stored; for the whole run the history waits for %s: %s"
                         .formatted(
@@ -430,7 +431,7 @@ public final class Archive implements AutoCloseable {
                         mismatch(parts).ifPresent(lacking::add);
                         return merge.run();
                     },
-                    Instant.now());
+                    notices.environment().now());
             if (joined.isEmpty()) {
                 return Kept.NOTHING_YET;
             }

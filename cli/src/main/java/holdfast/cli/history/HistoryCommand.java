@@ -1,6 +1,6 @@
 package holdfast.cli.history;
 
-import holdfast.cli.console.StateDirectory;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
@@ -76,12 +76,14 @@ public final class HistoryCommand implements Callable<Integer> {
     private FormatOption format = new FormatOption();
 
     @Mixin
-    private StoreOptions store = new StoreOptions();
+    private StoreOptions store;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    HistoryCommand(Terminal terminal) {
-        this.terminal = terminal;
+    HistoryCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -89,7 +91,7 @@ public final class HistoryCommand implements Callable<Integer> {
         if (last < 1) {
             throw new UsageError("--last takes a number from 1, not %d".formatted(last));
         }
-        Runs runs = StateDirectory.runs();
+        Runs runs = environment.runs();
         try (Opened opened = open()) {
             if (run == null) {
                 list(runs, opened.store());

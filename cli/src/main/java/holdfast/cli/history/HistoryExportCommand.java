@@ -60,7 +60,7 @@ final class HistoryExportCommand implements Callable<Integer> {
     private String command;
 
     @Mixin
-    private StoreOptions options = new StoreOptions();
+    private StoreOptions options;
 
     private final Terminal terminal;
 

@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -57,17 +58,19 @@ final class HistoryPruneCommand implements Callable<Integer> {
     private boolean yes;
 
     @Mixin
-    private StoreOptions options = new StoreOptions();
+    private StoreOptions options;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    HistoryPruneCommand(Terminal terminal) {
-        this.terminal = terminal;
+    HistoryPruneCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
     public Integer call() {
-        Instant now = Instant.now();
+        Instant now = environment.now();
         Keep rule = rule(now);
         try {
             Optional<Store> existing = options.existing();

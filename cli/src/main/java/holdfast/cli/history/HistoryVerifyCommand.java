@@ -1,8 +1,8 @@
 package holdfast.cli.history;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Operator;
-import holdfast.cli.console.StateDirectory;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
@@ -58,12 +58,14 @@ final class HistoryVerifyCommand implements Callable<Integer> {
     private String head;
 
     @Mixin
-    private StoreOptions options = new StoreOptions();
+    private StoreOptions options;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    HistoryVerifyCommand(Terminal terminal) {
-        this.terminal = terminal;
+    HistoryVerifyCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -73,7 +75,7 @@ final class HistoryVerifyCommand implements Callable<Integer> {
                     "--head takes a digest of 64 hexadecimal digits, as 'holdfast history verify' prints it");
         }
         String where = options.address().text();
-        Runs runs = StateDirectory.runs();
+        Runs runs = environment.runs();
         try {
             Optional<Store> existing = options.existing();
             if (existing.isEmpty()) {
@@ -97,7 +99,7 @@ final class HistoryVerifyCommand implements Callable<Integer> {
 
     private int withoutStore(Runs runs, String where) throws StoreException, JournalException {
         List<Verification.Fault> faults = new ArrayList<>();
-        Optional<String> witnessed = Store.witnessed(options.address(), StoreOptions.state());
+        Optional<String> witnessed = Store.witnessed(options.address(), environment.state());
         if (witnessed.isPresent() || head != null) {
             faults.add(new Verification.Fault(
                     "the history",

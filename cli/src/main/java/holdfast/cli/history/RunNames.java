@@ -1,6 +1,6 @@
 package holdfast.cli.history;
 
-import holdfast.cli.console.StateDirectory;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.StoreOptions;
 import holdfast.journal.JournalException;
@@ -24,11 +24,11 @@ public final class RunNames {
     private RunNames() {}
 
     /** With what each was, the newest first. */
-    public static Map<String, String> newest() {
+    public static Map<String, String> newest(Environment environment) {
         Map<String, String> names = new LinkedHashMap<>();
         names.put(Archive.LAST, "the newest");
-        List<StoredRun> stored = stored();
-        List<HistoryEntry> entries = HistoryEntry.of(recorded(), stored);
+        List<StoredRun> stored = stored(environment);
+        List<HistoryEntry> entries = HistoryEntry.of(recorded(environment), stored);
         for (HistoryEntry entry : entries.reversed()) {
             names.put(
                     entry.id(),
@@ -42,10 +42,10 @@ public final class RunNames {
     }
 
     /** Those that changed something, the newest first: the others leave nothing to undo. */
-    public static Map<String, String> changing() {
+    public static Map<String, String> changing(Environment environment) {
         Map<String, String> names = new LinkedHashMap<>();
         names.put(Archive.LAST, "the newest that changed something");
-        for (RecordedRun.Summary run : recorded().reversed()) {
+        for (RecordedRun.Summary run : recorded(environment).reversed()) {
             if (!run.started().check()) {
                 names.put(
                         run.started().run(),
@@ -58,17 +58,17 @@ public final class RunNames {
         return names;
     }
 
-    private static List<RecordedRun.Summary> recorded() {
+    private static List<RecordedRun.Summary> recorded(Environment environment) {
         try {
-            return StateDirectory.runs().all(broken -> {});
+            return environment.runs().all(broken -> {});
         } catch (JournalException e) {
             return List.of();
         }
     }
 
-    private static List<StoredRun> stored() {
+    private static List<StoredRun> stored(Environment environment) {
         try {
-            StoreOptions options = new StoreOptions();
+            StoreOptions options = new StoreOptions(environment);
             // Nobody who presses a key waits for a server.
             if (options.none() || !(options.address() instanceof StoreAddress.File)) {
                 return List.of();

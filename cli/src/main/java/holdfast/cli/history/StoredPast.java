@@ -6,7 +6,6 @@ import holdfast.memory.Memory;
 import holdfast.run.Past;
 import holdfast.store.Store;
 import holdfast.store.StoreException;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +75,7 @@ public final class StoredPast implements Past {
     private void write(boolean isLast) {
         try {
             if (store.isPresent() && !unwritable) {
-                store.get().keepVisits(pending, isLast, Instant.now());
+                store.get().keepVisits(pending, isLast, notices.environment().now());
             }
         } catch (StoreException e) {
             unwritable = true;

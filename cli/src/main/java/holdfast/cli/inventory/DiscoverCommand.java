@@ -1,5 +1,6 @@
 package holdfast.cli.inventory;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
@@ -7,7 +8,6 @@ import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
-import holdfast.cli.options.RoutingConnector;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
@@ -15,11 +15,8 @@ import holdfast.discovery.Discovered;
 import holdfast.discovery.KeyCheck;
 import holdfast.node.HostKey;
 import holdfast.node.NodeException;
-import holdfast.node.Secret;
 import holdfast.node.Target;
-import holdfast.node.local.LocalConnector;
 import holdfast.node.ssh.KnownKeys;
-import holdfast.node.ssh.SshConnector;
 import holdfast.run.Discovery;
 import holdfast.session.Sessions;
 import holdfast.text.Clean;
@@ -29,7 +26,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +99,7 @@ final class DiscoverCommand implements Callable<Integer> {
     private boolean force;
 
     @Mixin
-    private SshOptionGroup ssh = new SshOptionGroup();
+    private SshOptionGroup ssh;
 
     @Mixin
     private ScreenOptions view = new ScreenOptions();
@@ -111,10 +107,12 @@ final class DiscoverCommand implements Callable<Integer> {
     @Option(names = "--step", hidden = true, description = "another verb goes on from here: no next step is named")
     private boolean step;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    DiscoverCommand(Terminal terminal) {
-        this.terminal = terminal;
+    DiscoverCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     /** Where the keys go. */
@@ -128,21 +126,11 @@ final class DiscoverCommand implements Callable<Integer> {
         Optional<OutputFile> inventory =
                 Optional.ofNullable(output).map(file -> new OutputFile("--output", file).check(force));
         Optional<KeyFile> keys = keyFile();
-        Notices notices = new Notices(screen, view.quiet);
-        LiveProgress progress = notices.progress();
-        Optional<Secret> sudoPassword = ssh.sudoPassword(screen);
+        Notices notices = new Notices(environment, view.quiet);
         Discovered found;
-        try (SshConnector connector = ssh.sshConnector(screen, progress, notices);
-                LiveProgress live = progress.start(1)) {
-            found = new Discovery(
-                            new Sessions(
-                                    new RoutingConnector(connector, new LocalConnector()),
-                                    sudoPassword,
-                                    Clock.systemUTC()),
-                            connector,
-                            FORKS,
-                            live)
-                    .run(first);
+        try (Sessions sessions = ssh.sessions(notices);
+                LiveProgress live = notices.progress().start(1)) {
+            found = new Discovery(sessions, sessions.connector().scanner().orElseThrow(), FORKS, live).run(first);
         } catch (NodeException e) {
             screen.err()
                     .println("holdfast: %s: %s: %s"
@@ -153,7 +141,7 @@ final class DiscoverCommand implements Callable<Integer> {
     }
 
     private int write(Terminal screen, Discovered found, Optional<OutputFile> inventory, Optional<KeyFile> keys) {
-        Instant now = Instant.now();
+        Instant now = environment.now();
         boolean become = (ssh.become || ssh.askBecomePassword) && !found.user().equals("root");
         String text = found.inventory(
                 now, Version.number(), become, keys.map(key -> key.file().file().toString()));

@@ -56,7 +56,7 @@ public final class InventoryCommand implements Runnable {
         private final Terminal terminal;
 
         @Mixin
-        private InventoryOptions inventory = new InventoryOptions();
+        private InventoryOptions inventory;
 
         @Option(names = "--list", description = "JSON in the shape of an Ansible dynamic inventory")
         private boolean json;
@@ -142,7 +142,7 @@ public final class InventoryCommand implements Runnable {
         private final Terminal terminal;
 
         @Mixin
-        private InventoryOptions inventory = new InventoryOptions();
+        private InventoryOptions inventory;
 
         GraphCommand(Terminal terminal) {
             this.terminal = terminal;

@@ -14,7 +14,6 @@ import holdfast.result.Run;
 import holdfast.store.Store;
 import holdfast.store.StoreException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,7 +78,7 @@ public final class Notifier {
             try {
                 // Who chose other topics before was told other things.
                 String way = channel.id() + " " + topics;
-                if (!archive.store().claim(series, way, Instant.now(), CLAIM)) {
+                if (!archive.store().claim(series, way, notices.environment().now(), CLAIM)) {
                     notices.accept("another run is just telling %s; the next one tells what is left"
                             .formatted(channel.name()));
                     continue;
@@ -107,7 +106,10 @@ public final class Notifier {
         }
         boolean delivered = notification.events().isEmpty() || deliver(channel, series, run, notification);
         store.recordSent(
-                series, way, delivered ? notification.conditions() : notification.withoutEvents(before), Instant.now());
+                series,
+                way,
+                delivered ? notification.conditions() : notification.withoutEvents(before),
+                notices.environment().now());
         if (notification.events().isEmpty()) {
             notices.accept(
                     before.isEmpty()
@@ -139,7 +141,12 @@ public final class Notifier {
             throws InterruptedException {
         try {
             channel.send(Notice.of(
-                    series, run.map(Run::id), Operator.machine(), run.map(Run::counts), notification, Instant.now()));
+                    series,
+                    run.map(Run::id),
+                    Operator.machine(),
+                    run.map(Run::counts),
+                    notification,
+                    notices.environment().now()));
             return true;
         } catch (NotifyException e) {
             notices.trouble("the news were not delivered, and will be with the next run: " + e.why());

@@ -1,5 +1,6 @@
 package holdfast.cli.notify;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
@@ -10,7 +11,6 @@ import holdfast.cli.options.ColourOption;
 import holdfast.notify.Channel;
 import holdfast.notify.Notice;
 import holdfast.notify.NotifyException;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -43,10 +43,12 @@ final class NotifyTestCommand implements Callable<Integer> {
     @Mixin
     private ColourOption colours = new ColourOption();
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    NotifyTestCommand(Terminal terminal) {
-        this.terminal = terminal;
+    NotifyTestCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -60,7 +62,7 @@ final class NotifyTestCommand implements Callable<Integer> {
         int code = 0;
         for (Channel channel : channels) {
             try {
-                channel.send(Notice.test(Operator.machine(), Instant.now()));
+                channel.send(Notice.test(Operator.machine(), environment.now()));
                 screen.out()
                         .println("%s %s took it"
                                 .formatted(screen.paint(screen.unicode() ? "✓" : "ok", "32"), channel.name()));

@@ -1,7 +1,7 @@
 package holdfast.cli.options;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
-import holdfast.cli.console.StateDirectory;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.Key;
 import holdfast.cli.settings.Setting;
@@ -72,6 +72,12 @@ public final class InventoryOptions {
 
     /** Which settings were used for what the command line leaves open. */
     private List<String> chosen = List.of();
+
+    private final Environment environment;
+
+    public InventoryOptions(Environment environment) {
+        this.environment = environment;
+    }
 
     /** Takes over what decides what is right, where the command line leaves it open. */
     public void unlessGiven(InventoryOptions other) {
@@ -178,13 +184,13 @@ public final class InventoryOptions {
     }
 
     /** {@code @RUN.failed} is the nodes that a run left undone, unless there is such a file: then it is Ansible's. */
-    private static String withoutRuns(String limit) {
+    private String withoutRuns(String limit) {
         Matcher run = FAILED.matcher(limit);
         if (!run.matches() || Files.exists(Path.of(limit.substring(1)))) {
             return limit;
         }
         try {
-            List<String> left = left(StateDirectory.runs().read(run.group(1)));
+            List<String> left = left(environment.runs().read(run.group(1)));
             if (left.isEmpty()) {
                 throw new UsageError("--limit: run %s left nothing undone".formatted(run.group(1)));
             }

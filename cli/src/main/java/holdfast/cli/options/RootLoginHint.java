@@ -3,7 +3,6 @@ package holdfast.cli.options;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.checks.sshd.RootLogin;
-import holdfast.cli.console.StateDirectory;
 import holdfast.journal.Entry;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
@@ -19,17 +18,20 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Corrects the advice for a refused root login where the journals show that a fix disabled that login. */
 final class RootLoginHint implements Connector {
 
     private final Connector connector;
+    private final Supplier<Runs> history;
 
     /** The run that disabled root's login, by node; read at the first refusal. */
     private @Nullable Map<String, String> runs;
 
-    RootLoginHint(Connector connector) {
+    RootLoginHint(Connector connector, Supplier<Runs> history) {
+        this.history = history;
         this.connector = connector;
     }
 
@@ -78,7 +80,7 @@ final class RootLoginHint implements Connector {
         if (runs == null) {
             Map<String, String> found = new HashMap<>();
             try {
-                Runs journals = StateDirectory.runs();
+                Runs journals = history.get();
                 for (RecordedRun.Summary summary : journals.all(unreadable -> {})) {
                     note(journals.read(summary.id()), found);
                 }

@@ -1,7 +1,9 @@
 package holdfast.cli.options;
 
 import holdfast.ansible.AnsibleConfig;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.LiveProgress;
+import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.Key;
@@ -19,6 +21,7 @@ import holdfast.node.ssh.SshConnector;
 import holdfast.node.ssh.SshEnvironment;
 import holdfast.node.ssh.SshOptions;
 import holdfast.node.ssh.Timeouts;
+import holdfast.session.Sessions;
 import holdfast.text.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,6 +99,12 @@ public final class SshOptionGroup {
             description =
                     "for connecting; resolving gets half of it, the login twice as much (default: ${DEFAULT-VALUE})")
     int timeout = TIMEOUT;
+
+    private final Environment environment;
+
+    public SshOptionGroup(Environment environment) {
+        this.environment = environment;
+    }
 
     public Login login() {
         return new Login(
@@ -265,8 +274,7 @@ public final class SshOptionGroup {
         }
     }
 
-    /** sudo's password, asked for before anything is contacted. */
-    public Optional<Secret> sudoPassword(Terminal terminal) {
+    private Optional<Secret> sudoPassword() {
         if (!askBecomePassword) {
             return Optional.empty();
         }
@@ -274,7 +282,7 @@ public final class SshOptionGroup {
         if (credential.isPresent()) {
             return credential;
         }
-        char[] answer = terminal.ask("sudo password");
+        char[] answer = environment.terminal().ask("sudo password");
         Secret secret = Secret.of(answer);
         Arrays.fill(answer, ' ');
         return Optional.of(secret);
@@ -314,33 +322,54 @@ public final class SshOptionGroup {
         return file.toAbsolutePath().normalize().toString();
     }
 
-    /** Ways to all kinds of nodes. */
-    public Connector connector(Terminal terminal, LiveProgress progress, Consumer<String> notices) {
-        return new RootLoginHint(new RoutingConnector(sshConnector(terminal, progress, notices), new LocalConnector()));
+    /** Prompts for the sudo password, if needed, and sets up the connections. No node is contacted yet. */
+    public Sessions sessions(Notices notices) {
+        return sessions(notices, timeouts());
     }
 
-    /** The same for an answer that is waited for: a login that hangs is given up sooner. */
-    public Connector hastyConnector(Terminal terminal, LiveProgress progress, Consumer<String> notices) {
-        return new RootLoginHint(new RoutingConnector(
-                sshConnector(terminal, progress, notices, timeouts().hasty()), new LocalConnector()));
+    private Sessions sessions(Notices notices, Timeouts timeouts) {
+        Optional<Secret> sudoPassword = sudoPassword();
+        Connector remote = environment.connector().apply(() -> sshConnector(notices, timeouts));
+        return new Sessions(
+                new RootLoginHint(new RoutingConnector(remote, new LocalConnector()), environment::runs),
+                sudoPassword,
+                environment.clock());
     }
 
-    /** Ways over SSH. */
-    public SshConnector sshConnector(Terminal terminal, LiveProgress progress, Consumer<String> notices) {
-        return sshConnector(terminal, progress, notices, timeouts());
+    /** What a command does on its nodes. */
+    @FunctionalInterface
+    public interface Work<T> {
+        T run(Sessions sessions, List<Assignment> nodes, LiveProgress progress) throws InterruptedException;
+    }
+
+    /** Runs the work on these hosts with a progress line, and closes the connections. */
+    public <T> T on(List<Host> hosts, Notices notices, Work<T> work) throws InterruptedException {
+        return on(hosts, notices, timeouts(), work);
+    }
+
+    /** The same with a shorter limit for logins, for commands that are used when nodes hang. */
+    public <T> T urgentlyOn(List<Host> hosts, Notices notices, Work<T> work) throws InterruptedException {
+        return on(hosts, notices, timeouts().hasty(), work);
+    }
+
+    private <T> T on(List<Host> hosts, Notices notices, Timeouts timeouts, Work<T> work) throws InterruptedException {
+        List<Assignment> nodes = assignments(hosts, notices, notices.once(false));
+        try (Sessions sessions = sessions(notices, timeouts);
+                LiveProgress progress = notices.progress().start(hosts.size())) {
+            return work.run(sessions, nodes, progress);
+        }
     }
 
     private Timeouts timeouts() {
-        return Timeouts.standard().scaled(timeout / 10.0);
+        return environment.limits().ssh().scaled(timeout / (double) TIMEOUT);
     }
 
-    private SshConnector sshConnector(
-            Terminal terminal, LiveProgress progress, Consumer<String> notices, Timeouts timeouts) {
+    private SshConnector sshConnector(Notices notices, Timeouts timeouts) {
         SshOptions options = SshOptions.of(SshEnvironment.ofThisProcess(), notices)
                 .withTimeouts(timeouts)
                 .withAskPassword(askPassword)
                 .withHostKeys(hostKeys)
-                .withPrompter(prompter(terminal, progress));
+                .withPrompter(prompter(environment.terminal(), notices.progress()));
         Optional<Path> configuration = configuration();
         if (configuration.isPresent()) {
             options = options.withConfigFiles(List.of(configuration.get()));

@@ -1,6 +1,6 @@
 package holdfast.cli.options;
 
-import holdfast.cli.console.StateDirectory;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.Key;
 import holdfast.cli.settings.Setting;
@@ -9,7 +9,6 @@ import holdfast.store.Store;
 import holdfast.store.StoreAddress;
 import holdfast.store.StoreException;
 import holdfast.text.Shell;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +29,12 @@ public final class StoreOptions {
     @Nullable
     private String store;
 
+    private final Environment environment;
+
+    public StoreOptions(Environment environment) {
+        this.environment = environment;
+    }
+
     /**
      * Where it is.
      *
@@ -42,7 +47,7 @@ public final class StoreOptions {
         }
         try {
             return StoreAddress.of(
-                    chosen.isEmpty() ? state().resolve("history.db").toString() : chosen);
+                    chosen.isEmpty() ? environment.state().resolve("history.db").toString() : chosen);
         } catch (StoreException e) {
             throw new UsageError(
                     (store != null ? "--store" : setting().map(Setting::source).orElse("the history")) + ": "
@@ -56,7 +61,7 @@ public final class StoreOptions {
      * @throws StoreException when that cannot be done
      */
     public Store open() throws StoreException {
-        return Store.open(address(), state());
+        return Store.open(address(), environment.state());
     }
 
     /**
@@ -94,10 +99,5 @@ public final class StoreOptions {
 
     private static Optional<Setting> setting() {
         return Settings.ofProcess().get(Key.STORE);
-    }
-
-    /** This controller's own state. */
-    public static Path state() {
-        return StateDirectory.path();
     }
 }

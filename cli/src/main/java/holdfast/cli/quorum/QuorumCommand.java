@@ -1,7 +1,7 @@
 package holdfast.cli.quorum;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
-import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -14,16 +14,12 @@ import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.Time;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
-import holdfast.node.Connector;
-import holdfast.node.Secret;
 import holdfast.poll.CephPoll;
 import holdfast.poll.QuorumPoll;
 import holdfast.poll.QuorumRun;
 import holdfast.quorum.Answer;
 import holdfast.report.QuorumReport;
-import holdfast.session.Sessions;
 import holdfast.text.Names;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -64,10 +60,8 @@ import picocli.CommandLine.Option;
 public final class QuorumCommand implements Callable<Integer> {
 
     /** Often enough for a person, and nothing that a node notices. */
-    private static final Duration PAUSE = Duration.ofSeconds(5);
-
     @Mixin
-    private InventoryOptions inventory = new InventoryOptions();
+    private InventoryOptions inventory;
 
     @Option(
             names = "--without",
@@ -111,12 +105,14 @@ public final class QuorumCommand implements Callable<Integer> {
     private ScreenOptions view = new ScreenOptions();
 
     @Mixin
-    private SshOptionGroup ssh = new SshOptionGroup();
+    private SshOptionGroup ssh;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    QuorumCommand(Terminal terminal) {
-        this.terminal = terminal;
+    QuorumCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -127,19 +123,13 @@ public final class QuorumCommand implements Callable<Integer> {
         without = lists.stream().flatMap(list -> Stream.of(list.split(",", -1))).toList();
         validate();
         ssh.validate();
-        Notices notices = new Notices(screen, view.quiet);
+        Notices notices = new Notices(environment, view.quiet);
         List<Host> hosts = inventory.selectMembers(notices);
-        LiveProgress progress = notices.progress();
-        Optional<Secret> sudoPassword = ssh.sudoPassword(screen);
-        List<Assignment> nodes = ssh.assignments(hosts, notices, notices.once(false));
-        QuorumRun run;
-        try (Connector connector = ssh.hastyConnector(screen, progress, notices);
-                LiveProgress live = progress.start(hosts.size())) {
-            Sessions sessions = new Sessions(connector, sudoPassword, Clock.systemUTC());
-            QuorumPoll poll = new QuorumPoll(sessions, forks.visits(), ssh.askPassword, live);
+        QuorumRun run = ssh.urgentlyOn(hosts, notices, (sessions, nodes, progress) -> {
+            QuorumPoll poll = new QuorumPoll(sessions, forks.visits(), ssh.askPassword, progress);
             CephPoll ceph = new CephPoll(sessions, nodes);
-            run = patience.isPresent() ? untilGo(poll, ceph, nodes, patience.get(), notices) : ask(poll, ceph, nodes);
-        }
+            return patience.isPresent() ? untilGo(poll, ceph, nodes, patience.get(), notices) : ask(poll, ceph, nodes);
+        });
         if (format.json()) {
             screen.out().print(QuorumReport.render(run));
         } else {
@@ -154,7 +144,7 @@ public final class QuorumCommand implements Callable<Integer> {
     }
 
     private QuorumRun ask(QuorumPoll poll, CephPoll ceph, List<Assignment> nodes) throws InterruptedException {
-        Instant askedAt = Instant.now();
+        Instant askedAt = environment.now();
         long start = System.nanoTime();
         QuorumPoll.Result polled = poll.ask(nodes);
         return ceph.ask(QuorumRun.of(
@@ -179,7 +169,9 @@ public final class QuorumCommand implements Callable<Integer> {
             }
             // Each state is told once; the live line says that it goes on.
             notices.accept("waiting, %s: %s".formatted(run.decision().label(), QuorumView.headline(run)));
-            Thread.sleep(Math.min(PAUSE.toMillis(), Duration.ofNanos(left).toMillis() + 1));
+            Thread.sleep(Math.min(
+                    environment.limits().quorumInterval().toMillis(),
+                    Duration.ofNanos(left).toMillis() + 1));
         }
     }
 

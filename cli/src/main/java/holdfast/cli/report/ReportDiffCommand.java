@@ -1,5 +1,6 @@
 package holdfast.cli.report;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -62,7 +63,7 @@ final class ReportDiffCommand implements Callable<Integer> {
     private DriftThreshold failOn;
 
     @Mixin
-    private StoreOptions options = new StoreOptions();
+    private StoreOptions options;
 
     @Option(
             names = {"-v", "--verbose"},
@@ -72,16 +73,18 @@ final class ReportDiffCommand implements Callable<Integer> {
     @Mixin
     private ScreenOptions view = new ScreenOptions();
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    ReportDiffCommand(Terminal terminal) {
-        this.terminal = terminal;
+    ReportDiffCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
     public Integer call() {
         Terminal screen = view.on(terminal);
-        try (Archive archive = Archive.existing(options, new Notices(terminal, view.quiet), earlier, later)) {
+        try (Archive archive = Archive.existing(options, new Notices(environment, view.quiet), earlier, later)) {
             Run after = archive.run(later);
             Archive.Former former = archive.comparedWith(earlier, after);
             Drift drift = Drift.between(former.run(), after, former.what());

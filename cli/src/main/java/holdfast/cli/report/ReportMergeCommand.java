@@ -1,5 +1,6 @@
 package holdfast.cli.report;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
@@ -82,10 +83,12 @@ final class ReportMergeCommand implements Callable<Integer> {
     @Mixin
     private ScreenOptions view = new ScreenOptions();
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    ReportMergeCommand(Terminal terminal) {
-        this.terminal = terminal;
+    ReportMergeCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -106,14 +109,14 @@ final class ReportMergeCommand implements Callable<Integer> {
         Merge merge = Merge.of(List.copyOf(parts.values()), ShardOptions.checks());
         Duration span = Duration.between(merge.run().startedAt(), merge.run().finishedAt());
         if (span.toHours() >= 6) {
-            new Notices(terminal, view.quiet)
+            new Notices(environment, view.quiet)
                     .trouble(
                             "these reports were made up to %d hours apart: check that they belong to one run, and give its shards the same --round"
                                     .formatted(span.toHours()));
         }
         int shown = 0;
         if (!merge.split().isEmpty()) {
-            new Notices(terminal, view.quiet).trouble(Archive.apart(merge.split()));
+            new Notices(environment, view.quiet).trouble(Archive.apart(merge.split()));
             shown = 3;
         }
         Optional<ReportFormat> made = ReportFormat.of(format);

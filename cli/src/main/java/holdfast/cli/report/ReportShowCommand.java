@@ -1,5 +1,6 @@
 package holdfast.cli.report;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
@@ -87,7 +88,7 @@ final class ReportShowCommand implements Callable<Integer> {
     private ResultOptions result = new ResultOptions();
 
     @Mixin
-    private StoreOptions options = new StoreOptions();
+    private StoreOptions options;
 
     @Option(
             names = {"-v", "--verbose"},
@@ -97,10 +98,12 @@ final class ReportShowCommand implements Callable<Integer> {
     @Mixin
     private ScreenOptions view = new ScreenOptions();
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    ReportShowCommand(Terminal terminal) {
-        this.terminal = terminal;
+    ReportShowCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -108,7 +111,7 @@ final class ReportShowCommand implements Callable<Integer> {
         Terminal screen = view.on(terminal);
         String format = format(result, asked);
         Optional<OutputFile> file = result.file();
-        try (Archive archive = Archive.existing(options, new Notices(terminal, view.quiet), wanted)) {
+        try (Archive archive = Archive.existing(options, new Notices(environment, view.quiet), wanted)) {
             Run run = archive.run(wanted);
             Optional<Archive.Former> former = former(archive, run, format);
             Optional<Drift> drift = former.map(found -> Drift.between(found.run(), run, found.what()));

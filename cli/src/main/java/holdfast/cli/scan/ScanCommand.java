@@ -5,6 +5,7 @@ import holdfast.check.Check;
 import holdfast.check.Severity;
 import holdfast.checks.Catalogue;
 import holdfast.cli.console.Awaited;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
@@ -26,8 +27,6 @@ import holdfast.drift.Drift;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
-import holdfast.node.Connector;
-import holdfast.node.Secret;
 import holdfast.notify.Channel;
 import holdfast.problem.ProblemsException;
 import holdfast.report.ReportFormat;
@@ -38,7 +37,6 @@ import holdfast.run.Alias;
 import holdfast.run.Scan;
 import holdfast.session.Sessions;
 import holdfast.template.Templates;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -81,19 +79,19 @@ import picocli.CommandLine.Spec;
 public final class ScanCommand implements Callable<Integer>, Awaited {
 
     @Mixin
-    private InventoryOptions inventory = new InventoryOptions();
+    private InventoryOptions inventory;
 
     @Mixin
     private CheckSelection selection = new CheckSelection();
 
     @Mixin
-    private SshOptionGroup ssh = new SshOptionGroup();
+    private SshOptionGroup ssh;
 
     @Mixin
     private RunOptions options = new RunOptions();
 
     @Mixin
-    private StoreOptions store = new StoreOptions();
+    private StoreOptions store;
 
     @Mixin
     private SinceOptions since = new SinceOptions();
@@ -119,16 +117,18 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private CommandSpec spec;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    public ScanCommand(Terminal terminal) {
-        this.terminal = terminal;
+    public ScanCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
     public Integer call() throws InterruptedException {
         Terminal screen = options.screen.on(terminal);
-        Notices notices = new Notices(screen, options.screen.quiet);
+        Notices notices = new Notices(environment, options.screen.quiet);
         List<Channel> channels = notify.channels();
         Notifier notifier = new Notifier(channels, notify.topics(), notices);
         try {
@@ -143,7 +143,7 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
 
     @Override
     public void misused(String why) throws InterruptedException {
-        Notices notices = new Notices(options.screen.on(terminal), options.screen.quiet);
+        Notices notices = new Notices(environment, options.screen.quiet);
         try {
             new Notifier(notify.channels(), notify.topics(), notices).failed(store, series(), why);
         } catch (UsageError | ProblemsException e) {
@@ -165,7 +165,6 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
         List<Check<?>> checks = selection.checks();
         Inventory loaded = inventory.load();
         List<Host> selected = inventory.select(loaded);
-        LiveProgress progress = notices.progress();
         Consumer<String> facts = notices.once(options.verbose());
         inventory.chosen().forEach(facts);
         loaded.notices(selected).forEach(facts);
@@ -188,8 +187,7 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
                 notices.trouble(
                         "there is no earlier run of the same hosts and checks: this one is the first to compare with");
             }
-            Optional<Secret> sudoPassword = ssh.sudoPassword(screen);
-            Visit visit = visit(screen, notices, progress, archive, checks, loaded, hosts, context, sudoPassword);
+            Visit visit = visit(notices, archive, checks, loaded, hosts, context);
             Run run = visit.run();
             Optional<Drift> drift = former.map(found -> Drift.between(found.run(), run, found.what()));
             // Looked up before this run is the last one itself.
@@ -238,25 +236,23 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
 
     @SuppressWarnings("try") // what is said on Ctrl-C is only there to be closed
     private Visit visit(
-            Terminal screen,
             Notices notices,
-            LiveProgress progress,
             Archive archive,
             List<Check<?>> checks,
             Inventory loaded,
             List<Host> hosts,
-            Run.Context context,
-            Optional<Secret> sudoPassword)
+            Run.Context context)
             throws InterruptedException {
-        Instant started = Instant.now();
+        LiveProgress progress = notices.progress();
         // Ctrl-C ends the process with 130; the person is told what that means for the nodes.
-        try (OnInterrupt interrupted = OnInterrupt.saying(() -> progress.interrupt(
+        try (Sessions sessions = ssh.sessions(notices);
+                OnInterrupt interrupted = OnInterrupt.saying(() -> progress.interrupt(
                         "holdfast: interrupted; a scan changes nothing, so nothing is left half done"));
-                Connector connector = ssh.connector(screen, progress, notices);
                 LiveProgress live = progress.start(hosts.size())) {
+            Instant started = environment.now();
             StoredPast past = archive.past(deep);
             Scan scan = new Scan(
-                            new Sessions(connector, sudoPassword, Clock.systemUTC()),
+                            sessions,
                             checks,
                             options.forks.visits(),
                             live,
@@ -270,12 +266,12 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
                             RunOptions.runId(started),
                             "scan",
                             started,
-                            Instant.now(),
+                            environment.now(),
                             context,
                             checks.stream().map(Check::id).toList(),
                             result.nodes(),
                             result.clusters())
-                    .withWaivers(Waivers.reviewed(loaded, assignments, result));
+                    .withWaivers(Waivers.reviewed(loaded, assignments, result, started));
             if (discover) {
                 run = run.withDiscovery(Comparison.of(Candidates.of(loaded.hosts(), result)));
             }

@@ -7,6 +7,7 @@ import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.result.WaiverReview;
 import holdfast.run.Scan;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -17,7 +18,8 @@ public final class Waivers {
     private Waivers() {}
 
     /** Waivers against all that is known: every check, and every host of the inventory, selected or not. */
-    public static List<WaiverReview> reviewed(Inventory inventory, List<Assignment> assignments, Scan.Result result) {
+    public static List<WaiverReview> reviewed(
+            Inventory inventory, List<Assignment> assignments, Scan.Result result, Instant now) {
         return WaiverReview.of(
                 assignments,
                 result.nodes(),
@@ -25,6 +27,6 @@ public final class Waivers {
                 new WaiverReview.Known(
                         Catalogue.ALL.stream().map(Check::id).toList(),
                         inventory.hosts().stream().map(Host::name).toList()),
-                LocalDate.now(ZoneOffset.UTC));
+                LocalDate.ofInstant(now, ZoneOffset.UTC));
     }
 }

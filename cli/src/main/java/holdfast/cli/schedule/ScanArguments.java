@@ -1,7 +1,7 @@
 package holdfast.cli.schedule;
 
 import holdfast.cli.console.Commands;
-import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.notify.NotifyOptions;
 import holdfast.cli.options.AnsibleOptions;
@@ -84,14 +84,14 @@ record ScanArguments(List<ScanArguments.Word> words) {
      *
      * @throws UsageError for what {@code scan} would not understand either, and for what nobody is there to answer
      */
-    static ScanArguments of(Terminal terminal, List<String> given) {
+    static ScanArguments of(Environment environment, List<String> given) {
         List<String> words =
                 !given.isEmpty() && given.getFirst().equals("scan") ? given.subList(1, given.size()) : given;
         if (words.isEmpty()) {
             throw new UsageError(
                     "what shall be scanned? Put the arguments of holdfast scan behind --, such as: -- -i /etc/holdfast/fleet.yml");
         }
-        ParseResult parsed = parse(terminal, words);
+        ParseResult parsed = parse(environment, words);
         if (parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested()) {
             throw new UsageError("--help and --version are no scan; put the help of schedule before --");
         }
@@ -158,8 +158,9 @@ record ScanArguments(List<ScanArguments.Word> words) {
         return option.shortestName().startsWith("--") ? option.longestName() : option.shortestName();
     }
 
-    private static ParseResult parse(Terminal terminal, List<String> words) {
-        CommandLine line = Commands.literal(new CommandLine(new ScanCommand(terminal), Commands.factory(terminal)));
+    private static ParseResult parse(Environment environment, List<String> words) {
+        CommandLine line =
+                Commands.literal(new CommandLine(new ScanCommand(environment), Commands.factory(environment)));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         try {
             return line.parseArgs(words.toArray(String[]::new));
@@ -312,7 +313,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
      * @throws UsageError with the first mistake
      * @throws holdfast.problem.ProblemsException with the mistakes in the inventory and the policy
      */
-    Needs check(Terminal terminal, List<Schedule.Credential> credentials) {
+    Needs check(Environment environment, List<Schedule.Credential> credentials) {
         if (has("-k")) {
             throw new UsageError("-k asks for a password, and nobody is there to answer: use a key");
         }
@@ -328,7 +329,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
                         .formatted(before, Clean.line(id, 60), Clean.line(id, 60)));
             }
         }
-        ParseResult parsed = parse(terminal, trial(credentials));
+        ParseResult parsed = parse(environment, trial(credentials));
         RunOptions options = mixin(parsed, "options", RunOptions.class);
         options.validate();
         SinceOptions since = mixin(parsed, "since", SinceOptions.class);

@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
@@ -49,15 +50,17 @@ final class ScheduleInstallCommand implements Callable<Integer> {
     @Option(names = "--force", description = "replace units of this name that were changed, or are not ours")
     private boolean force;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    ScheduleInstallCommand(Terminal terminal) {
-        this.terminal = terminal;
+    ScheduleInstallCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
     public Integer call() throws IOException {
-        ScheduleOptions.Planned planned = options.planned(terminal);
+        ScheduleOptions.Planned planned = options.planned(environment);
         Schedule schedule = planned.schedule();
         Systemd systemd = Systemd.of(options.own);
         List<String> troubles = ScheduleOptions.troubles(planned);

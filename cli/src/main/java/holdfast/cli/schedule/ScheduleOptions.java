@@ -1,7 +1,7 @@
 package holdfast.cli.schedule;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
-import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Time;
 import holdfast.schedule.Schedule;
@@ -113,7 +113,7 @@ final class ScheduleOptions {
      *
      * @throws UsageError for a mistake
      */
-    Planned planned(Terminal terminal) {
+    Planned planned(Environment environment) {
         try {
             TimerSpec timerSpec = timerSpec();
             List<Schedule.Credential> given = Stream.concat(
@@ -126,8 +126,8 @@ final class ScheduleOptions {
             if (own && user != null) {
                 throw new UsageError("--user-unit runs as you: leave out --user");
             }
-            ScanArguments scan = ScanArguments.of(terminal, arguments);
-            ScanArguments.Needs needs = scan.check(terminal, given);
+            ScanArguments scan = ScanArguments.of(environment, arguments);
+            ScanArguments.Needs needs = scan.check(environment, given);
             return new Planned(
                     new Schedule(
                             name,

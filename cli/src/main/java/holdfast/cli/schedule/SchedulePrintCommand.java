@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
@@ -51,15 +52,17 @@ final class SchedulePrintCommand implements Callable<Integer> {
     @Mixin
     private CronJobOptions cronJob = new CronJobOptions();
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    SchedulePrintCommand(Terminal terminal) {
-        this.terminal = terminal;
+    SchedulePrintCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
     public Integer call() {
-        ScheduleOptions.Planned planned = options.planned(terminal);
+        ScheduleOptions.Planned planned = options.planned(environment);
         Schedule schedule = planned.schedule();
         Units units = new Units(new Templates(Units.class.getClassLoader()));
         try {

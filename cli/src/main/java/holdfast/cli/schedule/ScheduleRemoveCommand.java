@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -44,10 +45,12 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
     @Option(names = "--force", description = "also remove units that were changed, or are not ours")
     private boolean force;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    ScheduleRemoveCommand(Terminal terminal) {
-        this.terminal = terminal;
+    ScheduleRemoveCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -93,7 +96,7 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
         }
         terminal.out()
                 .println("what stays: the history and the reports in %s, and the files of its credentials"
-                        .formatted(systemd.state()));
+                        .formatted(systemd.state(environment)));
         if (!dropIns.isEmpty()) {
             terminal.out().println("what stays too: the drop-ins " + dropIns);
         }

@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -42,10 +43,12 @@ final class ScheduleStatusCommand implements Callable<Integer> {
     @Option(names = "--user-unit", description = "those of your own service manager instead of the system's")
     private boolean own;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    ScheduleStatusCommand(Terminal terminal) {
-        this.terminal = terminal;
+    ScheduleStatusCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -124,7 +127,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
             }
         }
         out.println("  history     %s; what the last run said: journalctl%s -u %s"
-                .formatted(systemd.state().resolve("history.db"), own ? " --user" : "", serviceUnit));
+                .formatted(systemd.state(environment).resolve("history.db"), own ? " --user" : "", serviceUnit));
         if (!enabled) {
             out.println("  to do       the timer is not enabled: systemctl%s enable --now %s"
                     .formatted(own ? " --user" : "", timerUnit));

@@ -1,6 +1,6 @@
 package holdfast.cli.schedule;
 
-import holdfast.cli.console.StateDirectory;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.schedule.Schedule;
 import holdfast.text.Clean;
@@ -187,7 +187,7 @@ record Systemd(boolean user, Path units) {
     }
 
     /** Where the state of a schedule's runs is. */
-    Path state() {
-        return user ? StateDirectory.path() : Schedule.OWN_STATE;
+    Path state(Environment environment) {
+        return user ? environment.state() : Schedule.OWN_STATE;
     }
 }

@@ -4,6 +4,7 @@ import holdfast.access.Principal;
 import holdfast.access.TokenNote;
 import holdfast.access.UserConfig;
 import holdfast.cli.access.AclPath;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -96,21 +97,23 @@ final class TokenCreateCommand implements Callable<Integer> {
     private SecretSink sink = new SecretSink();
 
     @Mixin
-    private TokenOptions options = new TokenOptions();
+    private TokenOptions options;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private CommandSpec spec;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    TokenCreateCommand(Terminal terminal) {
-        this.terminal = terminal;
+    TokenCreateCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
     public Integer call() throws InterruptedException {
-        TokenOptions.expiry(expires, 0, Instant.now());
+        TokenOptions.expiry(expires, 0, environment.now());
         if (roles.isEmpty() != paths.isEmpty()) {
             throw new UsageError("--role and --path belong together: what, and where");
         }
@@ -131,7 +134,7 @@ final class TokenCreateCommand implements Callable<Integer> {
         return options.run(terminal, way -> {
             AccessPoll.OfCluster cluster = way.one(way.ask(List.of()));
             return options.operate(way, spec, "token create", cluster, (operator, of, access) -> {
-                Instant now = Instant.now();
+                Instant now = environment.now();
                 TokenRequest request = new TokenRequest(
                         token,
                         TokenOptions.allowedExpiry(

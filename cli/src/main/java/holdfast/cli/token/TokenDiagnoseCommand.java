@@ -4,6 +4,7 @@ import holdfast.access.ClusterAccess;
 import holdfast.access.Principal;
 import holdfast.cli.access.AclPath;
 import holdfast.cli.access.PrivilegeName;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -22,7 +23,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,12 +89,14 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
     private FormatOption format = new FormatOption();
 
     @Mixin
-    private TokenOptions options = new TokenOptions();
+    private TokenOptions options;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    TokenDiagnoseCommand(Terminal terminal) {
-        this.terminal = terminal;
+    TokenDiagnoseCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -117,7 +119,7 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
                     .forEach((node, source) ->
                             told.put(node, new Diagnosis.Told(source, Optional.ofNullable(called.get(node)))));
             List<Diagnosis.Step> steps =
-                    Diagnosis.of(question, cluster.access(), told, cluster.ownAddresses(), port, Instant.now());
+                    Diagnosis.of(question, cluster.access(), told, cluster.ownAddresses(), port, environment.now());
             if (format.json()) {
                 way.screen().out().print(TokenReport.diagnosis(token, cluster, steps));
             } else {

@@ -2,6 +2,7 @@ package holdfast.cli.token;
 
 import holdfast.access.Principal;
 import holdfast.access.TokenNote;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -65,16 +66,18 @@ final class TokenDrillCommand implements Callable<Integer> {
     private String user = "root@pam";
 
     @Mixin
-    private TokenOptions options = new TokenOptions();
+    private TokenOptions options;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private CommandSpec spec;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    TokenDrillCommand(Terminal terminal) {
-        this.terminal = terminal;
+    TokenDrillCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -85,7 +88,7 @@ final class TokenDrillCommand implements Callable<Integer> {
         return options.run(terminal, way -> {
             AccessPoll.OfCluster cluster = way.one(way.ask(List.of()));
             return options.operate(way, spec, "token drill", cluster, (operator, of, access) -> {
-                Instant now = Instant.now();
+                Instant now = environment.now();
                 int port = of.policy().pveproxy().port();
                 Principal token = Principal.token(user + "!holdfast-drill-" + now.getEpochSecond());
                 TokenRequest request = new TokenRequest(

@@ -1,6 +1,7 @@
 package holdfast.cli.token;
 
 import holdfast.access.AccessLog;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
@@ -47,19 +48,21 @@ final class TokenListCommand implements Callable<Integer> {
     private FormatOption format = new FormatOption();
 
     @Mixin
-    private TokenOptions options = new TokenOptions();
+    private TokenOptions options;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    TokenListCommand(Terminal terminal) {
-        this.terminal = terminal;
+    TokenListCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
     public Integer call() throws InterruptedException {
         return options.run(terminal, way -> {
             AccessPoll.Result polled = way.ask(List.of(AccessLog.PROBE));
-            Instant now = Instant.now();
+            Instant now = environment.now();
             Map<AccessPoll.OfCluster, List<TokenRow>> rows = new LinkedHashMap<>();
             for (AccessPoll.OfCluster cluster : polled.clusters()) {
                 if (cluster.access()

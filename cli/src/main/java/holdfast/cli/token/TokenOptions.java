@@ -3,24 +3,23 @@ package holdfast.cli.token;
 import holdfast.access.ClusterAccess;
 import holdfast.access.TokenPolicy;
 import holdfast.cli.access.AccessOptions;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OnInterrupt;
 import holdfast.cli.console.Operator;
-import holdfast.cli.console.StateDirectory;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
+import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.journal.Entry;
 import holdfast.journal.Journal;
 import holdfast.journal.JournalException;
-import holdfast.node.Connector;
-import holdfast.node.Secret;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -30,7 +29,6 @@ import holdfast.text.Clean;
 import holdfast.token.TokenOperator;
 import holdfast.token.TokenOperator.TokenException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -55,10 +53,16 @@ final class TokenOptions {
     private static final Duration TAKING_BACK = Duration.ofSeconds(60);
 
     @Mixin
-    AccessOptions access = new AccessOptions();
+    AccessOptions access;
 
     @Mixin
-    private StoreOptions store = new StoreOptions();
+    private StoreOptions store;
+
+    private final Environment environment;
+
+    TokenOptions(Environment environment) {
+        this.environment = environment;
+    }
 
     /** What is done while the ways to the nodes are open. */
     interface Work<T> {
@@ -72,12 +76,13 @@ final class TokenOptions {
             Sessions sessions,
             LiveProgress progress,
             List<Host> hosts,
+            List<Assignment> nodes,
             TokenOptions options) {
 
         /** Asks every selected node. */
         AccessPoll.Result ask(List<Probe<?>> more) throws InterruptedException {
-            AccessPoll.Result polled = new AccessPoll(sessions, options.access.forks.visits(), progress, more)
-                    .ask(options.access.ssh.assignments(hosts, notices, notices.once(false)));
+            AccessPoll.Result polled =
+                    new AccessPoll(sessions, options.access.forks.visits(), progress, more).ask(nodes);
             // What follows is printed, or a question: the live line would paint over it.
             progress.close();
             polled.unplaced().forEach((node, why) -> notices.accept("%s could not be asked: %s".formatted(node, why)));
@@ -135,15 +140,15 @@ final class TokenOptions {
     /** Opens the ways, does the work, and turns what went wrong into words and an exit code. */
     int run(Terminal terminal, Work<Integer> work) throws InterruptedException {
         Terminal screen = access.screen.on(terminal);
-        List<Host> hosts = access.hosts(screen);
-        Notices notices = new Notices(screen, access.screen.quiet);
-        LiveProgress progress = notices.progress();
-        Optional<Secret> sudoPassword = access.ssh.sudoPassword(screen);
+        List<Host> hosts = access.hosts();
+        Notices notices = new Notices(environment, access.screen.quiet);
         int code;
-        try (Connector connector = access.ssh.connector(screen, progress, notices);
-                LiveProgress live = progress.start(hosts.size())) {
-            code = work.done(new ClusterContext(
-                    screen, notices, new Sessions(connector, sudoPassword, Clock.systemUTC()), live, hosts, this));
+        try {
+            code = access.ssh.on(
+                    hosts,
+                    notices,
+                    (sessions, nodes, progress) ->
+                            work.done(new ClusterContext(screen, notices, sessions, progress, hosts, nodes, this)));
         } catch (Unanswered e) {
             screen.err().println("holdfast: " + Clean.line(String.valueOf(e.getMessage()), 1000));
             return 3;
@@ -170,11 +175,11 @@ final class TokenOptions {
     int operate(ClusterContext way, CommandSpec spec, String command, AccessPoll.OfCluster cluster, Operation operation)
             throws InterruptedException {
         ClusterAccess access = way.known(cluster);
-        Instant started = Instant.now();
+        Instant started = environment.now();
         String id = RunOptions.runId(started);
         int code;
         try (OnInterrupt interrupted = interrupted(way, Thread.currentThread());
-                Journal journal = StateDirectory.runs().create(id)) {
+                Journal journal = environment.runs().create(id)) {
             journal.add(new Entry.Started(
                     started,
                     id,
@@ -203,7 +208,7 @@ final class TokenOptions {
                 way.screen().err().println("holdfast: " + Clean.line(e.why(), 1500));
                 code = e.changed() ? 5 : 4;
             }
-            journal.add(new Entry.Ended(Instant.now(), code));
+            journal.add(new Entry.Ended(environment.now(), code));
         } catch (JournalException e) {
             throw new UsageError(e.why());
         }
@@ -219,7 +224,7 @@ final class TokenOptions {
                             id,
                             command,
                             started,
-                            Instant.now(),
+                            environment.now(),
                             new Run.Context(
                                     Version.number(),
                                     Operator.name(),

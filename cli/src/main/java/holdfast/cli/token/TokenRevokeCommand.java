@@ -3,6 +3,7 @@ package holdfast.cli.token;
 import holdfast.access.AccessLog;
 import holdfast.access.ClusterAccess;
 import holdfast.access.Principal;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -14,7 +15,6 @@ import holdfast.token.TokenOperator;
 import holdfast.token.TokenOperator.AttemptsFrom;
 import holdfast.token.TokenRow;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -58,8 +58,6 @@ import picocli.CommandLine.Spec;
         })
 final class TokenRevokeCommand implements Callable<Integer> {
 
-    private static final Duration PAUSE = Duration.ofSeconds(2);
-
     @Parameters(
             index = "0",
             paramLabel = "USER@REALM!NAME",
@@ -81,16 +79,18 @@ final class TokenRevokeCommand implements Callable<Integer> {
     private boolean yes;
 
     @Mixin
-    private TokenOptions options = new TokenOptions();
+    private TokenOptions options;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private CommandSpec spec;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    TokenRevokeCommand(Terminal terminal) {
-        this.terminal = terminal;
+    TokenRevokeCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
@@ -102,14 +102,14 @@ final class TokenRevokeCommand implements Callable<Integer> {
                             access,
                             cluster.log(),
                             cluster.policy().access().list(access.names()),
-                            Instant.now().getEpochSecond())
+                            environment.now().getEpochSecond())
                     .stream()
                     .filter(one -> one.token().id().equals(token.id()))
                     .findFirst()
                     .orElseThrow(() -> new UsageError(
                             "%s has no token %s; nothing was changed".formatted(cluster.name(), token.id())));
             TokenView view = new TokenView(way.screen());
-            view.row(row, Instant.now());
+            view.row(row, environment.now());
             if (!TokenOptions.confirmed(
                     way.screen(),
                     yes,
@@ -132,7 +132,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
     }
 
     /** Whether an address that had used the token was refused since. */
-    private static boolean watched(
+    private boolean watched(
             TokenOperator operator,
             TokenView view,
             TokenOperator.Revoked revoked,
@@ -146,7 +146,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
         Map<String, Reading<List<AttemptsFrom>>> attempts;
         Set<String> told = new HashSet<>();
         do {
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(environment.limits().tokenInterval().toMillis());
             attempts = operator.attempts(revoked.since());
             // Each address is told once while it is watched; the counts come at the end.
             for (String address : addresses(attempts)) {

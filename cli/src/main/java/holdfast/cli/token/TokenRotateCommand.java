@@ -5,6 +5,7 @@ import holdfast.access.ClusterAccess;
 import holdfast.access.Principal;
 import holdfast.access.TokenCalls;
 import holdfast.access.UserConfig.Token;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -86,21 +87,23 @@ final class TokenRotateCommand implements Callable<Integer> {
     private SecretSink sink = new SecretSink();
 
     @Mixin
-    private TokenOptions options = new TokenOptions();
+    private TokenOptions options;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli fills it in
     private CommandSpec spec;
 
+    private final Environment environment;
     private final Terminal terminal;
 
-    TokenRotateCommand(Terminal terminal) {
-        this.terminal = terminal;
+    TokenRotateCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
     }
 
     @Override
     public Integer call() throws InterruptedException {
-        TokenOptions.expiry(expires, 0, Instant.now());
+        TokenOptions.expiry(expires, 0, environment.now());
         return options.run(terminal, way -> {
             Probe<TokenCalls> calls = TokenCalls.probe(Rotation.family(token.tokenName()));
             AccessPoll.OfCluster cluster = way.one(way.ask(List.of(calls)));
@@ -144,8 +147,8 @@ final class TokenRotateCommand implements Callable<Integer> {
     }
 
     /** Why a token lets nobody in: the old one is then all that its users have. */
-    private static Optional<String> unusable(ClusterAccess access, Token token) {
-        if (token.isExpired(Instant.now().getEpochSecond())) {
+    private Optional<String> unusable(ClusterAccess access, Token token) {
+        if (token.isExpired(environment.now().getEpochSecond())) {
             return Optional.of("it is expired");
         }
         return access.files().secrets() instanceof Reading.Known<SortedSet<String>>(var secrets)
@@ -157,7 +160,7 @@ final class TokenRotateCommand implements Callable<Integer> {
     private int begin(TokenOptions.ClusterContext way, AccessPoll.OfCluster cluster, Token old)
             throws InterruptedException {
         return options.operate(way, spec, "token rotate", cluster, (operator, of, access) -> {
-            Instant now = Instant.now();
+            Instant now = environment.now();
             Optional<AccessList.TokenEntry> entry =
                     of.policy().access().list(access.names()).flatMap(list -> list.token(old.id()));
             TokenRequest[] made = new TokenRequest[1];

@@ -56,7 +56,7 @@ final class TokenTraceCommand implements Callable<Integer> {
     private FormatOption format = new FormatOption();
 
     @Mixin
-    private TokenOptions options = new TokenOptions();
+    private TokenOptions options;
 
     private final Terminal terminal;
 

@@ -60,7 +60,7 @@ final class TokenVerifyCommand implements Callable<Integer> {
     private String secretFrom = "";
 
     @Mixin
-    private TokenOptions options = new TokenOptions();
+    private TokenOptions options;
 
     private final Terminal terminal;
 

@@ -4,14 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.GoldenTest;
 import holdfast.cli.Invocation;
-import holdfast.cli.Main;
-import holdfast.cli.console.Terminal;
+import holdfast.cli.Program;
 import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.PracticeCluster;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,20 +25,9 @@ final class AccessMatrixCommandTest {
         words.addAll(List.of(more));
         words.addAll(List.of(
                 "-i", cluster.inventory().toString(), "-F", cluster.sshConfig().toString(), "--timeout", "2"));
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        int code = Main.run(
-                new Terminal(
-                        new PrintStream(out, true, StandardCharsets.UTF_8),
-                        new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8),
-                        false,
-                        false,
-                        false,
-                        true,
-                        80),
-                words.toArray(String[]::new));
-        String text = out.toString(StandardCharsets.UTF_8);
-        assertThat(text.lines()).allMatch(line -> line.length() <= 80);
-        GoldenTest.compare("access-matrix" + name, code, text);
+        Invocation matrix = Program.of(cluster).runWithColumns(80, words.toArray(String[]::new));
+        assertThat(matrix.out().lines()).allMatch(line -> line.length() <= 80);
+        GoldenTest.compare("access-matrix" + name, matrix.code(), matrix.out());
     }
 
     @Test

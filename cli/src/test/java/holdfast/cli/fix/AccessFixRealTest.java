@@ -67,7 +67,7 @@ final class AccessFixRealTest {
             List<String> words = new ArrayList<>(
                     fix.arguments("ops", POLICY, FixBench.journal(fixed).id(), "--yes"));
             words.set(0, "undo");
-            Invocation undone = Invocation.of(words.toArray(String[]::new));
+            Invocation undone = fixed.program().run(words);
             assertThat(undone.code()).as(undone.out() + undone.err()).isZero();
             assertThat(rights(node)).isEqualTo(before);
         }

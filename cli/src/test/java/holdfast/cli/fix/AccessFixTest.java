@@ -165,7 +165,7 @@ final class AccessFixTest extends OwnState {
             assertThat(shown.out())
                     .contains("give the token ci@pve!run privilege separation")
                     .contains("remove the entry Administrator on / for mallory@pve");
-            List<String> planned = commands(newest());
+            List<String> planned = commands(newest(cluster));
             assertThat(cluster.node(3).read("/etc/pve/user.cfg")).isEqualTo(GROWN);
 
             Invocation fixed = fix(cluster, words);

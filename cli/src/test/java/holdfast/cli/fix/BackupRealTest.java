@@ -3,6 +3,7 @@ package holdfast.cli.fix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
+import holdfast.cli.Program;
 import holdfast.lab.container.Ran;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
@@ -121,14 +122,15 @@ final class BackupRealTest {
 
     private static void undoKeepsTheCopies(RealNode node, Path directory) {
         List<String> before = copies(node);
-        Invocation undone = Invocation.of(
-                "undo",
-                "last",
-                "--yes",
-                "-i",
-                directory.resolve("ops.yml").toString(),
-                "-F",
-                directory.resolve("ssh_config").toString());
+        Invocation undone = Program.in(directory.resolve("state"))
+                .run(
+                        "undo",
+                        "last",
+                        "--yes",
+                        "-i",
+                        directory.resolve("ops.yml").toString(),
+                        "-F",
+                        directory.resolve("ssh_config").toString());
         assertThat(undone.code()).as(undone.out() + undone.err()).isZero();
         assertThat(copies(node)).isEqualTo(before);
         assertThat(node.exec(

@@ -3,6 +3,7 @@ package holdfast.cli.fix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
+import holdfast.cli.Program;
 import holdfast.fix.Outcome;
 import holdfast.journal.Entry.State;
 import holdfast.lab.container.RealCluster;
@@ -76,7 +77,7 @@ final class FirewallInUseRealTest {
             }
             assertBridgeNetfilter(cluster, "1");
 
-            Invocation undone = Invocation.of("undo", "last", "--yes");
+            Invocation undone = Program.in(directory.resolve("state")).run("undo", "last", "--yes");
             assertThat(undone.code()).as(undone.out() + undone.err()).isZero();
             assertBridgeNetfilter(cluster, "0");
         }

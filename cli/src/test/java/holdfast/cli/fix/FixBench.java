@@ -7,7 +7,7 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
-import holdfast.cli.console.StateDirectory;
+import holdfast.cli.Program;
 import holdfast.journal.Entry;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
@@ -46,7 +46,7 @@ public final class FixBench {
                 "ops",
                 "-b"));
         words.addAll(List.of(more));
-        return Invocation.of(words.toArray(String[]::new));
+        return Program.of(cluster).run(words);
     }
 
     /** A fix that nobody is asked about. */
@@ -77,12 +77,13 @@ public final class FixBench {
     static RecordedRun journal(Invocation run) throws JournalException {
         Matcher id = TO_UNDO.matcher(run.out());
         assertThat(id.find()).as(run.out() + run.err()).isTrue();
-        return StateDirectory.runs().read(id.group(1));
+        return run.program().runs().read(id.group(1));
     }
 
     /** The newest run. */
-    static RecordedRun newest() throws JournalException {
-        String id = StateDirectory.runs()
+    static RecordedRun newest(PracticeCluster cluster) throws JournalException {
+        String id = Program.of(cluster)
+                .runs()
                 .all(broken -> {
                     throw new AssertionError(broken);
                 })
@@ -90,7 +91,7 @@ public final class FixBench {
                 .max(Comparator.comparing(run -> run.started().at()))
                 .orElseThrow()
                 .id();
-        return StateDirectory.runs().read(id);
+        return Program.of(cluster).runs().read(id);
     }
 
     /** The targets that ended in a state, in the journal's order. */

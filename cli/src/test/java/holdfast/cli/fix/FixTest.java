@@ -16,6 +16,7 @@ import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.patch.PatchFailedException;
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
+import holdfast.cli.Program;
 import holdfast.journal.Entry;
 import holdfast.journal.Entry.State;
 import holdfast.journal.JournalException;
@@ -67,7 +68,7 @@ final class FixTest extends OwnState {
             Invocation second = fix(cluster, servers());
             assertThat(second.out()).startsWith("nothing to change\n");
             assertThat(second.code()).isZero();
-            assertThat(newest().targets()).isEmpty();
+            assertThat(newest(cluster).targets()).isEmpty();
             assertThat(cluster.nodes())
                     .extracting(node -> configuration(node).toString())
                     .isEqualTo(before);
@@ -247,9 +248,9 @@ final class FixTest extends OwnState {
             assertThat(dry.out()).contains("+PermitRootLogin no", "run      pvecm updatecerts --force");
             assertThat(dry.code()).isEqualTo(1);
             assertThat(cluster.nodes()).extracting(PracticeNode::snapshot).isEqualTo(before);
-            assertThat(newest().started().check()).isTrue();
-            assertThat(newest().planned()).containsOnlyKeys("pve1", "pve2", "pve3");
-            assertThat(newest().finished("pve1")).isEmpty();
+            assertThat(newest(cluster).started().check()).isTrue();
+            assertThat(newest(cluster).planned()).containsOnlyKeys("pve1", "pve2", "pve3");
+            assertThat(newest(cluster).finished("pve1")).isEmpty();
         }
     }
 
@@ -331,15 +332,16 @@ final class FixTest extends OwnState {
     void asRootTheDoorThatOneCameInByStaysOpen() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             Map<String, String> before = cluster.node(1).snapshot();
-            Invocation run = Invocation.of(
-                    "fix",
-                    "-i",
-                    cluster.inventory().toString(),
-                    "-F",
-                    cluster.sshConfig().toString(),
-                    "--yes",
-                    "--checks",
-                    "sshd.root-login");
+            Invocation run = Program.of(cluster)
+                    .run(
+                            "fix",
+                            "-i",
+                            cluster.inventory().toString(),
+                            "-F",
+                            cluster.sshConfig().toString(),
+                            "--yes",
+                            "--checks",
+                            "sshd.root-login");
             assertThat(run.out())
                     .contains(
                             "this run logs in as root from 127.0.0.1, and would lock itself out",
@@ -602,7 +604,8 @@ final class FixTest extends OwnState {
                             "c2n1 (not touched, the run stopped before)");
             assertThat(ended(journal(run), State.UNCONFIRMED)).containsExactly("c1n1");
             assertThat(configuration(cluster.node(2))).isEqualTo(before);
-            assertThat(Invocation.of("history", journal(run).id()).out()).contains("c1n1", "unconfirmed");
+            assertThat(Program.of(cluster).run("history", journal(run).id()).out())
+                    .contains("c1n1", "unconfirmed");
         }
     }
 
@@ -624,15 +627,15 @@ final class FixTest extends OwnState {
             assertThat(file.diff()).contains("+PermitRootLogin no");
             assertThat(file.existed()).isFalse();
 
-            Path journal = directory.resolve("state/runs/%s/journal.jsonl".formatted(run.id()));
+            Path journal = Program.of(cluster).state().resolve("runs/%s/journal.jsonl".formatted(run.id()));
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(journal)))
                     .isEqualTo("rw-------");
-            assertThat(Invocation.of("history").out()).contains(run.id());
-            assertThat(Invocation.of("history", run.id()).out())
+            assertThat(Program.of(cluster).run("history").out()).contains(run.id());
+            assertThat(Program.of(cluster).run("history", run.id()).out())
                     .contains("+PermitRootLogin no", "holdfast undo " + run.id());
 
             Files.writeString(journal, Files.readString(journal).replace("PermitRootLogin no", "PermitRootLogin on"));
-            assertThat(Invocation.of("history", run.id()).code()).isEqualTo(2);
+            assertThat(Program.of(cluster).run("history", run.id()).code()).isEqualTo(2);
         }
     }
 }

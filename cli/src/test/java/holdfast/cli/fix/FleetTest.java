@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
+import holdfast.cli.Program;
 import holdfast.journal.Entry;
 import holdfast.journal.Entry.State;
 import holdfast.journal.JournalException;
@@ -156,7 +157,7 @@ final class FleetTest extends OwnState {
             assertThat(fixed(fleet, "--limit", "@" + journal(last).id() + ".failed")
                             .err())
                     .contains("left nothing undone");
-            assertThat(Invocation.of("history").out()).contains(run.id(), second.id());
+            assertThat(Program.of(fleet).run("history").out()).contains(run.id(), second.id());
         }
     }
 

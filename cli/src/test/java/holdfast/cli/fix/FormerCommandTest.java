@@ -2,6 +2,7 @@ package holdfast.cli.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.cli.console.Environment;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.journal.Entry;
@@ -37,8 +38,8 @@ final class FormerCommandTest {
 
     @Test
     void aTokensVerbHasItsOptionsTwoGroupsDeeper() {
-        SshOptionGroup ssh = new SshOptionGroup();
-        InventoryOptions inventory = new InventoryOptions();
+        SshOptionGroup ssh = new SshOptionGroup(Environment.ofProcess());
+        InventoryOptions inventory = new InventoryOptions(Environment.ofProcess());
         FormerCommand former = FormerCommand.of(typed(
                 "/srv/ops/sites/north.yml",
                 "token",
@@ -78,11 +79,11 @@ final class FormerCommandTest {
 
     @Test
     void aRunThatNamesNoAnsibleConfigurationIsUndoneWithoutOne() {
-        InventoryOptions undo = new InventoryOptions();
+        InventoryOptions undo = new InventoryOptions(Environment.ofProcess());
         FormerCommand.of(typed("pve1,", "fix", "-i", "pve1,")).into(undo);
         assertThat(undo.ansible.noConfig).isTrue();
 
-        InventoryOptions chosen = new InventoryOptions();
+        InventoryOptions chosen = new InventoryOptions(Environment.ofProcess());
         chosen.ansible.config = Path.of("/srv/ansible.cfg");
         FormerCommand.of(typed("pve1,", "fix", "-i", "pve1,")).into(chosen);
         assertThat(chosen.ansible.noConfig).isFalse();
@@ -90,7 +91,7 @@ final class FormerCommandTest {
 
     @Test
     void whatIsGivenAnewCountsMore() {
-        SshOptionGroup ssh = new SshOptionGroup();
+        SshOptionGroup ssh = new SshOptionGroup(Environment.ofProcess());
         ssh.user = "root";
         FormerCommand.of(typed("pve1,", "fix", "-i", "pve1,", "-u", "ops", "-b"))
                 .into(ssh);

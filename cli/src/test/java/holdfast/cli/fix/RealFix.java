@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.check.Check;
 import holdfast.checks.Catalogue;
 import holdfast.cli.Invocation;
+import holdfast.cli.Program;
 import holdfast.fix.Outcome;
 import holdfast.fix.Plan;
 import holdfast.fix.Planner;
@@ -76,7 +77,6 @@ final class RealFix {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        System.setProperty("holdfast.state", directory.resolve("state").toString());
     }
 
     // ------------------------------------------------------------------ as a user
@@ -98,7 +98,7 @@ final class RealFix {
 
     /** Runs {@code holdfast fix} in this process. */
     Invocation fix(String user, String policy, String... more) {
-        return Invocation.of(arguments(user, policy, more).toArray(String[]::new));
+        return Program.in(state()).run(arguments(user, policy, more));
     }
 
     /** The directory in which the journals are. */

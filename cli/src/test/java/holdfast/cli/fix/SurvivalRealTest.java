@@ -49,7 +49,8 @@ final class SurvivalRealTest {
         assertThat(fixed.out()).contains("changed:     pve2").contains("ssh.service runs, but is disabled");
         assertThat(node.sh("systemctl is-enabled ssh; systemctl daemon-reload; systemctl is-active ssh"))
                 .isEqualTo("enabled\nactive\n");
-        assertThat(Invocation.of("undo", journal(fixed).id(), "--yes").code()).isZero();
+        assertThat(fixed.program().run("undo", journal(fixed).id(), "--yes").code())
+                .isZero();
         assertThat(node.exec("systemctl is-enabled ssh").out()).isEqualTo("disabled\n");
         node.sh("systemctl add-wants multi-user.target ssh.service");
     }

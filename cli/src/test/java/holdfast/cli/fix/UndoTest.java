@@ -13,6 +13,7 @@ import holdfast.check.Check;
 import holdfast.checks.Catalogue;
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
+import holdfast.cli.Program;
 import holdfast.journal.JournalException;
 import holdfast.lab.embedded.PracticeCluster;
 import holdfast.lab.embedded.PracticeNode;
@@ -350,7 +351,7 @@ final class UndoTest extends OwnState {
             assertThat(again.out()).contains("nothing to change");
             assertThat(again.err()).contains("what stands there now is of run " + second);
             assertThat(state(node)).isEqualTo(fixed);
-            assertThat(Invocation.of("history", first).out())
+            assertThat(Program.of(cluster).run("history", first).out())
                     .contains("pve1, by " + undo)
                     .endsWith("there is nothing to undo\n");
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.check.Severity;
 import holdfast.cli.GoldenTest;
 import holdfast.cli.Invocation;
+import holdfast.cli.Program;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Sparkline;
 import holdfast.journal.Entry;
@@ -26,8 +27,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -42,16 +41,6 @@ final class HistoryStoreTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private Path state;
-
-    @BeforeEach
-    void remember() {
-        System.setProperty("holdfast.state", state.toString());
-    }
-
-    @AfterEach
-    void forget() {
-        System.clearProperty("holdfast.state");
-    }
 
     private static String id(int day) {
         return "202611%02dT030000Z-00000%d".formatted(day, day);
@@ -147,7 +136,7 @@ final class HistoryStoreTest {
     }
 
     private Invocation golden(String name, String... args) {
-        Invocation invocation = Invocation.of(args);
+        Invocation invocation = Program.in(state).run(args);
         GoldenTest.compare(
                 "history-store-" + name,
                 invocation.code(),
@@ -162,14 +151,14 @@ final class HistoryStoreTest {
         fill();
         assertThat(golden("list", "history").out()).contains("█▆▂▁  6 → 0", "approved");
         golden("last", "history", "-n", "2", "--command", "scan");
-        assertThat(Invocation.of("history", "--series", "other").out()).contains("no run is of that series");
-        assertThat(Invocation.of("history", "--last", "0").code()).isEqualTo(2);
+        assertThat(Program.in(state).run("history", "--series", "other").out()).contains("no run is of that series");
+        assertThat(Program.in(state).run("history", "--last", "0").code()).isEqualTo(2);
     }
 
     @Test
     void theListAsJsonTellsWhatIsStored() throws StoreException, JournalException {
         fill();
-        JsonNode list = Invocation.of("history", "--format", "json").json();
+        JsonNode list = Program.in(state).run("history", "--format", "json").json();
         assertThat(list).hasSize(5);
         assertThat(list.get(1).get("approval").get("who").asString()).isEqualTo("ann");
         assertThat(list.get(2).get("outcome").asString()).isEqualTo("unchanged");
@@ -183,21 +172,23 @@ final class HistoryStoreTest {
                 .contains("report: holdfast report show " + id(2))
                 .doesNotContain("\u001b");
         golden("one-journal", "history", id(3));
-        assertThat(Invocation.of("history", id(3), "--format", "json")
+        assertThat(Program.in(state)
+                        .run("history", id(3), "--format", "json")
                         .json()
                         .get("stored")
                         .get("summary")
                         .get("fail")
                         .asInt())
                 .isEqualTo(1);
-        assertThat(Invocation.of("history", "202611").err()).contains("not the only one that begins so");
-        assertThat(Invocation.of("history", "2027").code()).isEqualTo(2);
+        assertThat(Program.in(state).run("history", "202611").err()).contains("not the only one that begins so");
+        assertThat(Program.in(state).run("history", "2027").code()).isEqualTo(2);
     }
 
     @Test
     void anExportHasALineForEachRun() throws StoreException, JournalException, IOException {
         fill();
-        List<String> lines = Invocation.of("history", "export").out().lines().toList();
+        List<String> lines =
+                Program.in(state).run("history", "export").out().lines().toList();
         assertThat(lines).hasSize(5);
         assertThat(JsonMapper.builder()
                         .build()
@@ -206,7 +197,8 @@ final class HistoryStoreTest {
                         .asString())
                 .isEqualTo(id(1));
         Path file = state.resolve("out.jsonl");
-        assertThat(Invocation.of("history", "export", "--full", "--command", "scan", "-o", file.toString())
+        assertThat(Program.in(state)
+                        .run("history", "export", "--full", "--command", "scan", "-o", file.toString())
                         .code())
                 .isZero();
         assertThat(Files.readAllLines(file))
@@ -218,7 +210,9 @@ final class HistoryStoreTest {
                                 .get(0)
                                 .get("findings"))
                         .hasSize(6));
-        assertThat(Invocation.of("history", "export", "-o", file.toString()).err())
+        assertThat(Program.in(state)
+                        .run("history", "export", "-o", file.toString())
+                        .err())
                 .contains("--force replaces it");
     }
 
@@ -227,10 +221,14 @@ final class HistoryStoreTest {
         fill();
         Invocation intact = golden("verify", "history", "verify");
         String head = intact.out().replaceAll("(?s).*head: ([0-9a-f]{64}).*", "$1");
-        assertThat(Invocation.of("history", "verify", "--head", head).code()).isZero();
-        assertThat(Invocation.of("history", "verify", "--head", "0".repeat(64)).code())
+        assertThat(Program.in(state).run("history", "verify", "--head", head).code())
+                .isZero();
+        assertThat(Program.in(state)
+                        .run("history", "verify", "--head", "0".repeat(64))
+                        .code())
                 .isEqualTo(1);
-        assertThat(Invocation.of("history", "verify", "--head", "xyz").code()).isEqualTo(2);
+        assertThat(Program.in(state).run("history", "verify", "--head", "xyz").code())
+                .isEqualTo(2);
     }
 
     @Test
@@ -245,9 +243,9 @@ final class HistoryStoreTest {
         golden("verify-missing", "history", "verify");
         Files.writeString(state.resolve("history.db"), "not a database at all".repeat(100));
         Files.setPosixFilePermissions(state.resolve("history.db"), PosixFilePermissions.fromString("rw-------"));
-        assertThat(Invocation.of("history", "verify").code()).isEqualTo(3);
+        assertThat(Program.in(state).run("history", "verify").code()).isEqualTo(3);
         // What cannot be read hides no journal.
-        Invocation list = Invocation.of("history");
+        Invocation list = Program.in(state).run("history");
         assertThat(list.code()).isZero();
         assertThat(list.out()).contains(id(3));
         assertThat(list.err()).contains("no SQLite database");
@@ -257,22 +255,28 @@ final class HistoryStoreTest {
     void aPruningSaysWhatItRemovesAndNeverGoesAheadUnasked() throws StoreException, JournalException {
         fill();
         golden("prune-unasked", "history", "prune", "--keep-last", "1");
-        assertThat(Invocation.of("history").out()).contains(id(1));
+        assertThat(Program.in(state).run("history").out()).contains(id(1));
         golden("prune", "history", "prune", "--keep-last", "1", "--yes");
-        assertThat(Invocation.of("history").out()).doesNotContain(id(1), id(4)).contains(id(2), id(3), id(5));
-        assertThat(Invocation.of("history", "verify").code()).isZero();
-        assertThat(Invocation.of("history", "prune").code()).isEqualTo(2);
-        assertThat(Invocation.of("history", "prune", "--keep", "1y").code()).isEqualTo(2);
+        assertThat(Program.in(state).run("history").out())
+                .doesNotContain(id(1), id(4))
+                .contains(id(2), id(3), id(5));
+        assertThat(Program.in(state).run("history", "verify").code()).isZero();
+        assertThat(Program.in(state).run("history", "prune").code()).isEqualTo(2);
+        assertThat(Program.in(state).run("history", "prune", "--keep", "1y").code())
+                .isEqualTo(2);
     }
 
     @Test
     void withoutAStoreNothingIsMade() {
-        assertThat(Invocation.of("history", "verify").code()).isZero();
-        assertThat(Invocation.of("history", "export").code()).isZero();
-        assertThat(Invocation.of("history", "prune", "--keep", "9d", "--yes").code())
+        assertThat(Program.in(state).run("history", "verify").code()).isZero();
+        assertThat(Program.in(state).run("history", "export").code()).isZero();
+        assertThat(Program.in(state)
+                        .run("history", "prune", "--keep", "9d", "--yes")
+                        .code())
                 .isZero();
         assertThat(state.resolve("history.db")).doesNotExist();
-        assertThat(Invocation.of("history", "--store", "jdbc:postgresql://db/x?password=hush")
+        assertThat(Program.in(state)
+                        .run("history", "--store", "jdbc:postgresql://db/x?password=hush")
                         .err())
                 .contains("~/.pgpass")
                 .doesNotContain("hush");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.cli.GoldenTest;
 import holdfast.cli.Invocation;
+import holdfast.cli.Program;
 import holdfast.cli.console.StateDirectory;
 import holdfast.cli.console.UsageError;
 import holdfast.journal.Entry;
@@ -18,8 +19,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -36,16 +35,6 @@ final class HistoryTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private Path state;
-
-    @BeforeEach
-    void remember() {
-        System.setProperty("holdfast.state", state.toString());
-    }
-
-    @AfterEach
-    void forget() {
-        System.clearProperty("holdfast.state");
-    }
 
     private Runs runs() {
         return new Runs(state.resolve("runs"));
@@ -143,7 +132,7 @@ final class HistoryTest {
     }
 
     private Invocation golden(String name, String... args) {
-        Invocation invocation = Invocation.of(args);
+        Invocation invocation = Program.in(state).run(args);
         GoldenTest.compare(
                 "history-" + name,
                 invocation.code(),
@@ -155,7 +144,7 @@ final class HistoryTest {
     @Test
     void nothingIsRecorded() {
         golden("none", "history");
-        assertThat(Invocation.of("history", "--format", "json").out()).isEqualTo("[ ]\n");
+        assertThat(Program.in(state).run("history", "--format", "json").out()).isEqualTo("[ ]\n");
     }
 
     @Test
@@ -214,14 +203,14 @@ final class HistoryTest {
     void mistakesAreUsageErrors() throws JournalException {
         recordAll();
         golden("typo", "history", "20261122T045259Z-a1b2c4");
-        assertThat(Invocation.of("history", "../../etc").code()).isEqualTo(2);
-        assertThat(Invocation.of("history", "2026").err()).contains("not the only one");
-        assertThat(Invocation.of("history", "--format", "xml").code()).isEqualTo(2);
+        assertThat(Program.in(state).run("history", "../../etc").code()).isEqualTo(2);
+        assertThat(Program.in(state).run("history", "2026").err()).contains("not the only one");
+        assertThat(Program.in(state).run("history", "--format", "xml").code()).isEqualTo(2);
     }
 
     @Test
     void theHelpHasAnExample() {
-        assertThat(Invocation.of("history", "--help").out()).contains("Examples:", "  holdfast history 2026");
+        assertThat(Program.in(state).run("history", "--help").out()).contains("Examples:", "  holdfast history 2026");
     }
 
     @Test

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
-import holdfast.cli.console.StateDirectory;
+import holdfast.cli.Program;
 import holdfast.journal.Entry;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,16 +58,10 @@ final class StoredRunsTest {
                     Files.readString(head).replaceFirst("/\\S+\n", history + "\n"));
             Files.delete(head);
         }
-        System.setProperty("holdfast.state", directory.toString());
     }
 
-    @AfterEach
-    void forget() {
-        System.clearProperty("holdfast.state");
-    }
-
-    private static String out(String... words) {
-        Invocation run = Invocation.of(words);
+    private String out(String... words) {
+        Invocation run = Program.in(directory).run(words);
         assertThat(run.code()).as("%s: %s", List.of(words), run.err()).isZero();
         return run.out();
     }
@@ -95,7 +88,7 @@ final class StoredRunsTest {
 
     @Test
     void aRunIsShownAndComparedWithTheApprovedOne() {
-        Invocation shown = Invocation.of("report", "show", "last", "--since", "approved");
+        Invocation shown = Program.in(directory).run("report", "show", "last", "--since", "approved");
         assertThat(shown.code()).as(shown.err()).isZero();
         assertThat(shown.out()).contains("cnode1", "cnode3");
     }
@@ -106,7 +99,7 @@ final class StoredRunsTest {
             Path inventory = Files.writeString(
                     directory.resolve("fleet"),
                     "cnode1 ansible_host=pve1\ncnode2 ansible_host=pve2\ncnode3 ansible_host=pve3\n");
-            RecordedRun run = StateDirectory.runs().read(FIX);
+            RecordedRun run = Program.in(directory).runs().read(FIX);
             for (Entry.Planned planned : run.planned().values()) {
                 for (Entry.FileChange file : planned.files()) {
                     cluster.node(Integer.parseInt(planned.node().substring("cnode".length())))

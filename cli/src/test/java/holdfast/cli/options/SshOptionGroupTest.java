@@ -2,6 +2,7 @@ package holdfast.cli.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.cli.console.Environment;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Inventory;
 import holdfast.node.Target;
@@ -18,7 +19,7 @@ final class SshOptionGroupTest {
     private final List<String> notes = new ArrayList<>();
 
     private List<Optional<String>> usersOf(String user, List<String> extraVars) {
-        SshOptionGroup ssh = new SshOptionGroup();
+        SshOptionGroup ssh = new SshOptionGroup(Environment.ofProcess());
         ssh.user = user;
         Inventory inventory = Inventory.load(List.of("root@pve1,root@pve2,pve3"), extraVars, List.of());
         return ssh.assignments(inventory.hosts(), notes::add, notes::add).stream()
@@ -48,7 +49,7 @@ final class SshOptionGroupTest {
     @ParameterizedTest
     @CsvSource({"false, -b", "true, -K"})
     void becomingRootThatLosesToTheInventoryIsTold(boolean ask, String option) {
-        SshOptionGroup ssh = new SshOptionGroup();
+        SshOptionGroup ssh = new SshOptionGroup(Environment.ofProcess());
         ssh.become = !ask;
         ssh.askBecomePassword = ask;
 

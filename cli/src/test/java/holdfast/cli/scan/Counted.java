@@ -1,6 +1,7 @@
 package holdfast.cli.scan;
 
 import holdfast.cli.Main;
+import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -14,7 +15,8 @@ final class Counted {
 
     public static void main(String[] args) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        int code = Main.run(new Terminal(nowhere, nowhere, false, false, true, true, 100), args);
+        int code = Main.run(
+                Environment.ofProcess().with(new Terminal(nowhere, nowhere, false, false, true, true, 100)), args);
         System.out.println(
                 code + " " + ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount());
         System.exit(0);

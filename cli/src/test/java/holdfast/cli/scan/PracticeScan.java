@@ -1,6 +1,7 @@
 package holdfast.cli.scan;
 
 import holdfast.cli.Invocation;
+import holdfast.cli.Program;
 import holdfast.lab.embedded.PracticeCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +25,12 @@ final class PracticeScan {
     }
 
     static Invocation run(PracticeCluster cluster, String... more) {
-        return Invocation.of(words(cluster, more).toArray(String[]::new));
+        return Program.of(cluster).run(words(cluster, more));
     }
 
     static JsonNode report(PracticeCluster cluster, String checks, String... more) {
         List<String> words = words(cluster, "--format", "json", "--checks", checks);
         words.addAll(List.of(more));
-        return Invocation.of(words.toArray(String[]::new)).json();
+        return Program.of(cluster).run(words).json();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
+import holdfast.cli.OwnState;
 import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.PracticeCluster;
 import holdfast.notify.Notice;
@@ -20,22 +21,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Scans that are stored, approved, compared and told, on practice nodes that change between them. */
-class ScanSinceTest {
+class ScanSinceTest extends OwnState {
 
     private static final String CHECKS = "sshd.*,firewall.enabled,time.synchronized,cluster.quorum";
 
     private static PracticeCluster cluster;
-
-    @TempDir
-    @SuppressWarnings("NullAway.Init")
-    private Path directory;
 
     @BeforeAll
     static void start() throws IOException {
@@ -47,29 +42,24 @@ class ScanSinceTest {
         cluster.close();
     }
 
-    @BeforeEach
-    void remember() {
-        System.setProperty("holdfast.state", directory.resolve("state").toString());
-    }
-
     @AfterEach
     void forget() {
-        System.clearProperty("holdfast.state");
         mend();
     }
 
-    private static Invocation scan(String... more) {
-        return Invocation.of(Stream.concat(
-                        Stream.of(
-                                "scan",
-                                "-i",
-                                cluster.inventory().toString(),
-                                "-F",
-                                cluster.sshConfig().toString(),
-                                "--checks",
-                                CHECKS),
-                        Stream.of(more))
-                .toArray(String[]::new));
+    private Invocation scan(String... more) {
+        return program()
+                .run(Stream.concat(
+                                Stream.of(
+                                        "scan",
+                                        "-i",
+                                        cluster.inventory().toString(),
+                                        "-F",
+                                        cluster.sshConfig().toString(),
+                                        "--checks",
+                                        CHECKS),
+                                Stream.of(more))
+                        .toArray(String[]::new));
     }
 
     private static void spoil() {
@@ -113,7 +103,7 @@ class ScanSinceTest {
     void withFailOnDriftOnlyDriftFails() {
         spoil();
         assertThat(scan().code()).isEqualTo(1);
-        Invocation approved = Invocation.of("approve", "last", "--why", "known since the move", "--who", "anna");
+        Invocation approved = program().run("approve", "last", "--why", "known since the move", "--who", "anna");
         assertThat(approved.err()).isEmpty();
         assertThat(approved.code()).isZero();
         assertThat(approved.out()).contains("by anna: known since the move");
@@ -134,7 +124,8 @@ class ScanSinceTest {
     /** Half a fleet is compared with the approval of the whole; the other half is not gone. */
     @Test
     void aLimitedScanIsComparedWithTheApprovedWhole() {
-        assertThat(Invocation.of(
+        assertThat(program()
+                        .run(
                                 "scan",
                                 "-i",
                                 cluster.inventory().toString(),
@@ -142,7 +133,7 @@ class ScanSinceTest {
                                 cluster.sshConfig().toString())
                         .code())
                 .isLessThan(2);
-        assertThat(Invocation.of("approve", "last", "--why", "as built").code()).isZero();
+        assertThat(program().run("approve", "last", "--why", "as built").code()).isZero();
         spoil();
         Invocation part = scan("-l", "pve2", "--since", "approved", "--format", "json");
         assertThat(differences(part.json().path("drift"))).containsExactly("failing pve2 firewall.enabled");
@@ -165,19 +156,19 @@ class ScanSinceTest {
         assertThat(scan("--report", "json=" + report).code()).isZero();
         spoil();
         scan();
-        Invocation shown = Invocation.of("report", "show", "last");
+        Invocation shown = program().run("report", "show", "last");
         assertThat(shown.err()).isEmpty();
         assertThat(shown.out()).contains("firewall.enabled").contains("2 nodes");
         Path csv = directory.resolve("two.csv");
-        assertThat(Invocation.of("report", "show", "last", "-o", csv.toString()).code())
+        assertThat(program().run("report", "show", "last", "-o", csv.toString()).code())
                 .isZero();
         assertThat(Files.readString(csv)).contains("firewall.enabled");
         Invocation drift =
-                Invocation.of("report", "diff", report.toString(), "last", "--format", "json", "--fail-on-drift");
+                program().run("report", "diff", report.toString(), "last", "--format", "json", "--fail-on-drift");
         assertThat(drift.code()).isEqualTo(1);
         assertThat(differences(drift.json())).containsExactly("failing pve2 firewall.enabled");
         // The last one compared with the last: with the one before it.
-        assertThat(Invocation.of("report", "diff", "last", "last").out()).contains("the run before", "newly failing");
+        assertThat(program().run("report", "diff", "last", "last").out()).contains("the run before", "newly failing");
     }
 
     /** A report may come from anywhere; it is shown without a store, in every format, and cannot steer the terminal. */
@@ -186,11 +177,11 @@ class ScanSinceTest {
         String report = scan("--store", "none", "--format", "json").out();
         Path file = Files.writeString(
                 directory.resolve("theirs.json"), report.replace("pve1", "pve1\\u001b]0;t\\u0007\\u202e"));
-        Invocation shown = Invocation.of("report", "show", "--all", file.toString());
+        Invocation shown = program().run("report", "show", "--all", file.toString());
         assertThat(shown.code()).isZero();
         assertThat(shown.out()).contains("\\x1b").doesNotContain("\u001b", "\u202e");
         for (String format : ReportFormat.labels()) {
-            Invocation converted = Invocation.of("report", "show", file.toString(), "--format", format);
+            Invocation converted = program().run("report", "show", file.toString(), "--format", format);
             assertThat(converted.err()).as(format).isEmpty();
             assertThat(converted.code()).as(format).isZero();
             assertThat(converted.out()).as(format).doesNotContain("\u001b", "\u202e");
@@ -206,7 +197,7 @@ class ScanSinceTest {
                 List.of("approve", "last", "--why", "x"))) {
             List<String> all = new ArrayList<>(words);
             all.addAll(List.of("--store", nowhere.toString()));
-            Invocation refused = Invocation.of(all.toArray(String[]::new));
+            Invocation refused = program().run(all.toArray(String[]::new));
             assertThat(refused.code()).isEqualTo(2);
             assertThat(refused.err()).contains("there is no history in").contains("no-such.db");
             assertThat(nowhere).doesNotExist();
@@ -254,7 +245,7 @@ class ScanSinceTest {
         Invocation report = scan("--since", "last", "--format", "json", "--notify", command());
         assertThat(report.json().path("drift").path("differences")).hasSize(1);
         assertThat(JsonSchemas.errors(JsonReport.SCHEMA_RESOURCE, report.out())).isEmpty();
-        Invocation compared = Invocation.of("report", "diff", "last", "last", "--format", "json");
+        Invocation compared = program().run("report", "diff", "last", "last", "--format", "json");
         assertThat(JsonSchemas.errors(DriftReport.SCHEMA_RESOURCE, compared.out()))
                 .isEmpty();
         assertThat(told()).hasSize(1);
@@ -289,7 +280,8 @@ class ScanSinceTest {
             assertThat(Files.getPosixFilePermissions(file))
                     .as("others read it, node_exporter among them")
                     .contains(PosixFilePermission.OTHERS_READ);
-            assertThat(Invocation.of("report", "show", "last", "--format", format)
+            assertThat(program()
+                            .run("report", "show", "last", "--format", format)
                             .out())
                     .as(format)
                     .isEqualTo(Files.readString(file));
@@ -301,7 +293,7 @@ class ScanSinceTest {
     void aStoredRunIsTheSameReport() {
         spoil();
         String printed = scan("--format", "json").out();
-        assertThat(Invocation.of("report", "show", "last", "--format", "json").out())
+        assertThat(program().run("report", "show", "last", "--format", "json").out())
                 .isEqualTo(printed);
     }
 
@@ -357,7 +349,7 @@ class ScanSinceTest {
     void aRunThatCannotBeginIsToldOnce() throws IOException {
         Path inventory = Files.writeString(directory.resolve("broken.yml"), "all: {hosts: [\n");
         for (int i = 0; i < 2; i++) {
-            Invocation failed = Invocation.of("scan", "-i", inventory.toString(), "--notify", command());
+            Invocation failed = program().run("scan", "-i", inventory.toString(), "--notify", command());
             assertThat(failed.code()).isEqualTo(2);
         }
         assertThat(told()).hasSize(1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.checks.Catalogue;
 import holdfast.cli.Invocation;
+import holdfast.cli.OwnState;
 import holdfast.lab.embedded.PracticeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +15,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A fleet that several scan together; {@code bench/shards} does the same with thousands of nodes and PostgreSQL. */
-final class ShardsTest {
+final class ShardsTest extends OwnState {
 
     private static final String CHECKS = "sshd.root-login,cluster.quorum,cluster.config";
 
@@ -31,10 +31,6 @@ final class ShardsTest {
     private static Path shared;
 
     private static RecordedNodes nodes;
-
-    @TempDir
-    @SuppressWarnings("NullAway.Init")
-    private Path directory;
 
     @BeforeAll
     static void start() throws IOException {
@@ -48,31 +44,26 @@ final class ShardsTest {
 
     @BeforeEach
     void remember() {
-        System.setProperty("holdfast.state", directory.resolve("state").toString());
         nodes.visits().clear();
     }
 
-    @AfterEach
-    void forget() {
-        System.clearProperty("holdfast.state");
+    private Invocation scan(Path inventory, String... more) {
+        return program()
+                .run(Stream.concat(
+                                Stream.of(
+                                        "scan",
+                                        "-i",
+                                        inventory.toString(),
+                                        "-F",
+                                        shared.resolve("ssh_config").toString(),
+                                        "--checks",
+                                        CHECKS),
+                                Stream.of(more))
+                        .toArray(String[]::new));
     }
 
-    private static Invocation scan(Path inventory, String... more) {
-        return Invocation.of(Stream.concat(
-                        Stream.of(
-                                "scan",
-                                "-i",
-                                inventory.toString(),
-                                "-F",
-                                shared.resolve("ssh_config").toString(),
-                                "--checks",
-                                CHECKS),
-                        Stream.of(more))
-                .toArray(String[]::new));
-    }
-
-    private static JsonNode last() {
-        return Invocation.of("report", "show", "last", "--format", "json").json();
+    private JsonNode last() {
+        return program().run("report", "show", "last", "--format", "json").json();
     }
 
     private static List<String> names(JsonNode run) {
@@ -81,8 +72,8 @@ final class ShardsTest {
         return names;
     }
 
-    private static long runs() {
-        return Invocation.of("history", "export").out().lines().count();
+    private long runs() {
+        return program().run("history", "export").out().lines().count();
     }
 
     @Test
@@ -103,7 +94,7 @@ final class ShardsTest {
         assertThat(names(run)).containsExactlyInAnyOrderElementsOf(RecordedNodes.addresses(120));
         assertThat(run.path("clusters").size()).isEqualTo(40);
         assertThat(run.path("summary").path("unknown").asInt()).isZero();
-        assertThat(Invocation.of("history", "verify").code()).isZero();
+        assertThat(program().run("history", "verify").code()).isZero();
     }
 
     @Test
@@ -131,15 +122,15 @@ final class ShardsTest {
             PracticeScan.run(
                     cluster, "--checks", CHECKS, "--shard", "1/1", "--store", store, "--report", "json=" + report);
         }
-        Invocation stored = followed(followed(followed(Invocation.of("history", "--store", store))));
+        Invocation stored = followed(followed(followed(program().run("history", "--store", store))));
         assertThat(stored.out()).contains("sshd -T -C");
-        assertThat(followed(Invocation.of("report", "show", report)).out()).contains("sshd -T -C");
+        assertThat(followed(program().run("report", "show", report)).out()).contains("sshd -T -C");
     }
 
     /** Runs the command in the last line. */
-    private static Invocation followed(Invocation before) {
+    private Invocation followed(Invocation before) {
         String last = before.out().strip().lines().toList().getLast();
-        Invocation next = Invocation.of(last.replaceFirst(".*?: holdfast ", "").split(" "));
+        Invocation next = program().run(last.replaceFirst(".*?: holdfast ", "").split(" "));
         assertThat(next.code()).as("%s: %s", last, next.err()).isZero();
         return next;
     }
@@ -159,7 +150,7 @@ final class ShardsTest {
             scan(inventory, "--shard", shard, "--round", "monday", "--report", "json=" + report(shard));
         }
         assertThat(last().path("summary").path("unknown").asInt()).isPositive();
-        Invocation merged = Invocation.of("report", "merge", report("1/2"), report("2/2"), "--format", "json");
+        Invocation merged = program().run("report", "merge", report("1/2"), report("2/2"), "--format", "json");
         assertThat(merged.err()).contains("were asked in different shards");
         assertThat(merged.code()).isEqualTo(3);
         assertThat(merged.json()).isEqualTo(last());
@@ -195,10 +186,11 @@ final class ShardsTest {
         }
     }
 
-    private static List<Integer> codes(PracticeCluster cluster, String check) throws IOException {
+    private List<Integer> codes(PracticeCluster cluster, String check) throws IOException {
         Path ungrouped = Files.writeString(cluster.directory().resolve("ungrouped"), "pve1\npve2\npve3\n");
         return Stream.of("1/2", "2/2")
-                .map(shard -> Invocation.of(
+                .map(shard -> program()
+                        .run(
                                 "scan",
                                 "-i",
                                 ungrouped.toString(),

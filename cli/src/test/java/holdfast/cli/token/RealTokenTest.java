@@ -3,6 +3,7 @@ package holdfast.cli.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
+import holdfast.cli.OwnState;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
@@ -19,19 +20,16 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** {@code holdfast token} on systems of their own: what is said of a token is what its API says. */
 @Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class RealTokenTest {
+final class RealTokenTest extends OwnState {
 
     /** A user for each test; all but {@code ci@pve} and {@code bare@pve} have a right that a token can share. */
     private static final String USER_CFG = """
@@ -51,10 +49,6 @@ final class RealTokenTest {
 
     private static final String DESCRIBED = "--comment 'owner=ops purpose=test created=2026-10-01'";
 
-    @TempDir
-    @SuppressWarnings("NullAway.Init")
-    private Path directory;
-
     @SuppressWarnings("NullAway.Init")
     private RealCluster cluster;
 
@@ -70,16 +64,6 @@ final class RealTokenTest {
         cluster.close();
     }
 
-    @BeforeEach
-    void remember() {
-        System.setProperty("holdfast.state", directory.resolve("state").toString());
-    }
-
-    @AfterEach
-    void forget() {
-        System.clearProperty("holdfast.state");
-    }
-
     // ------------------------------------------------------------------ how it is asked
 
     private Invocation run(RealCluster asked, String... more) {
@@ -91,7 +75,7 @@ final class RealTokenTest {
             List<String> words = new ArrayList<>(List.of("token"));
             words.addAll(List.of(more));
             words.addAll(List.of("-i", inventory.toString(), "-F", config.toString(), "--timeout", "8"));
-            return Invocation.of(words.toArray(String[]::new));
+            return program().run(words.toArray(String[]::new));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

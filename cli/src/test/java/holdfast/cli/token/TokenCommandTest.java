@@ -11,6 +11,7 @@ import com.networknt.schema.SpecificationVersion;
 import holdfast.cli.Invocation;
 import holdfast.cli.Main;
 import holdfast.cli.OwnState;
+import holdfast.cli.Program;
 import holdfast.cli.console.Terminal;
 import holdfast.lab.access.HealthyAccess;
 import holdfast.lab.access.LargeAccess;
@@ -147,7 +148,9 @@ final class TokenCommandTest extends OwnState {
             List<String> words = new ArrayList<>(List.of("token"));
             words.addAll(List.of(TokenNodes.create(ID + "2")));
             words.addAll(TokenNodes.with(cluster));
-            assertThat(Main.run(new Terminal(out, out, true, false, false, true, 100), words.toArray(String[]::new)))
+            assertThat(Main.run(
+                            Program.of(cluster).environment(new Terminal(out, out, true, false, false, true, 100)),
+                            words.toArray(String[]::new)))
                     .isZero();
             String shown = screen.toString(StandardCharsets.UTF_8);
             assertThat(shown).containsPattern("(?m)^" + ID + "2=[0-9a-f-]{36}$");
@@ -197,8 +200,10 @@ final class TokenCommandTest extends OwnState {
             assertThat(says(cluster, 4, TokenNodes.create(ID, "--secret-file", file("one"))))
                     .contains("user token add", "(a secret)", "is not there")
                     .doesNotContain(leaked);
-            try (Stream<Path> state = Files.walk(directory)) {
-                for (Path path : state.filter(Files::isRegularFile).toList()) {
+            try (Stream<Path> own = Files.walk(directory);
+                    Stream<Path> state = Files.walk(Program.of(cluster).state())) {
+                for (Path path :
+                        Stream.concat(own, state).filter(Files::isRegularFile).toList()) {
                     assertThat(Files.readString(path, StandardCharsets.ISO_8859_1))
                             .doesNotContain(leaked);
                 }
@@ -451,7 +456,7 @@ final class TokenCommandTest extends OwnState {
             assertThat(said.err()).contains(words);
             assertThat(said.code()).isEqualTo(2);
             assertThat(cluster.node(1).commands()).isEmpty();
-            assertThat(directory.resolve("state")).doesNotExist();
+            assertThat(Program.of(cluster).state()).doesNotExist();
         }
     }
 

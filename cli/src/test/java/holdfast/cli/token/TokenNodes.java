@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.cli.Invocation;
+import holdfast.cli.Program;
 import holdfast.lab.embedded.PracticeCluster;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ public final class TokenNodes {
         List<String> words = new ArrayList<>(List.of("token"));
         words.addAll(List.of(more));
         words.addAll(with(cluster));
-        return Invocation.of(words.toArray(String[]::new));
+        return Program.of(cluster).run(words);
     }
 
     public static List<String> with(PracticeCluster cluster) {

@@ -1,0 +1,60 @@
+package holdfast.cli.console;
+
+import holdfast.journal.Runs;
+import holdfast.node.Connector;
+import holdfast.node.ssh.Timeouts;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * What a command takes from outside its arguments. Tests pass their own to {@code Main.run}.
+ *
+ * @param connector returns the connector for remote nodes, given a supplier of the SSH connector that the options describe
+ * @param stateDirectory resolved on use, because commands without state also work without a home directory
+ */
+public record Environment(
+        Terminal terminal,
+        Function<Supplier<Connector>, Connector> connector,
+        Clock clock,
+        Supplier<Path> stateDirectory,
+        Limits limits) {
+
+    /**
+     * Time limits that no option sets.
+     *
+     * @param ssh the limits for the default {@code --timeout}, which scales them
+     * @param quorumInterval between two polls of {@code quorum --wait}
+     * @param tokenInterval between two tests of a revoked token
+     */
+    public record Limits(Timeouts ssh, Duration quorumInterval, Duration tokenInterval) {
+        public static final Limits STANDARD =
+                new Limits(Timeouts.standard(), Duration.ofSeconds(5), Duration.ofSeconds(2));
+    }
+
+    public static Environment ofProcess() {
+        return new Environment(
+                Terminal.ofProcess(), Supplier::get, Clock.systemUTC(), StateDirectory::ofProcess, Limits.STANDARD);
+    }
+
+    public Environment with(Terminal other) {
+        return new Environment(other, connector, clock, stateDirectory, limits);
+    }
+
+    public Instant now() {
+        return clock.instant();
+    }
+
+    /** @throws UsageError when there is no state directory */
+    public Path state() {
+        return stateDirectory.get();
+    }
+
+    /** The journals in the state directory. */
+    public Runs runs() {
+        return new Runs(state().resolve("runs"));
+    }
+}

@@ -1,0 +1,66 @@
+package holdfast.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.Terminal;
+import holdfast.journal.Runs;
+import holdfast.lab.embedded.PracticeCluster;
+import holdfast.node.Connector;
+import holdfast.node.ssh.Timeouts;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The program inside a test, with the test's own state directory, connector and clock. */
+public record Program(Path state, Function<Supplier<Connector>, Connector> connector, Clock clock) {
+
+    private static final Environment.Limits LIMITS =
+            new Environment.Limits(Timeouts.standard(), Duration.ofMillis(300), Duration.ofMillis(300));
+
+    /** With real connections and the system's clock. */
+    public static Program in(Path state) {
+        return new Program(state, Supplier::get, Clock.systemUTC());
+    }
+
+    /** With a state directory that lasts as long as the cluster. */
+    public static Program of(PracticeCluster cluster) {
+        return in(cluster.directory().resolve("controller-state"));
+    }
+
+    public Environment environment(Terminal terminal) {
+        return new Environment(terminal, connector, clock, () -> state, LIMITS);
+    }
+
+    public Runs runs() {
+        return environment(Terminal.ofProcess()).runs();
+    }
+
+    public Invocation run(List<String> args) {
+        return run(args.toArray(String[]::new));
+    }
+
+    public Invocation run(String... args) {
+        return runWithColumns(100, args);
+    }
+
+    public Invocation runWithColumns(int columns, String... args) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        Terminal terminal = new Terminal(
+                new PrintStream(out, true, UTF_8),
+                new PrintStream(err, true, UTF_8),
+                false,
+                false,
+                false,
+                true,
+                columns);
+        int code = Main.run(environment(terminal), args);
+        return new Invocation(code, out.toString(UTF_8), err.toString(UTF_8), this);
+    }
+}
