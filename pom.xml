@@ -48,7 +48,7 @@
     <surefire-report-parser.version>3.5.4</surefire-report-parser.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <!-- Tests that need more than a JDK: a Docker engine, node_exporter, a PostgreSQL server, systemd's tools, a browser,
-         Ansible, shellcheck, lintian, Exim, other shells. ./verify installs what it takes and clears this. -->
+         Ansible, shellcheck,perlcritic, lintian, Exim, other shells. ./verify installs what it takes and clears this. -->
     <excludedGroups>age,containers,prometheus,postgresql,systemd,chromium,ansible,shellcheck,lintian,exim,shells,netns</excludedGroups>
     <!-- How many processes a module's tests are spread over. With more than there are cores, practice nodes answer later
          than the program waits for them. -->

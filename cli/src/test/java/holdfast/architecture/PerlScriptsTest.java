@@ -9,14 +9,49 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Perl has no warning for the scripts in it that run on nodes, where its own checks are left out: they take time. */
+/**
+ * Lints the Perl scripts that run as root on nodes. Nodes run them without {@code strict} and {@code warnings}, which take
+ * time to load, so both are applied here.
+ */
 final class PerlScriptsTest {
 
     private static final Path COMMON = Path.of("../engine/src/main/java/holdfast/probe/sections.pl");
     private static final Path FILES = Path.of("../engine/src/main/java/holdfast/proxmox/etc-pve.pl");
+
+    /** Scripts that are older than the Perl::Critic profile. Do not add to this list. */
+    private static final List<String> EXEMPT = List.of(
+            "access/failed-logins.pl",
+            "access/files.pl",
+            "access/log.pl",
+            "accounts/accounts.pl",
+            "checks/backup/copies.pl",
+            "checks/backup/pmxcfs-log.pl",
+            "checks/backup/script.pl",
+            "checks/backup/stored-backups.pl",
+            "checks/firewall/state.pl",
+            "checks/host/fail2ban.pl",
+            "checks/host/startup.pl",
+            "checks/sshd/effective.pl",
+            "checks/sshd/keys.pl",
+            "checks/storage/disks.pl",
+            "checks/storage/state.pl",
+            "checks/time/state.pl",
+            "netfilter/rules.pl",
+            "proxmox/certificates.pl",
+            "proxmox/cluster-files.pl",
+            "proxmox/member-load.pl",
+            "proxmox/member-logins.pl",
+            "proxmox/peer-states.pl",
+            "session/scripts.pl");
+
+    @TempDir
+    private Path directory;
 
     static List<Path> scripts() throws IOException {
         try (Stream<Path> engine = Files.walk(Path.of("../engine/src/main"));
@@ -36,20 +71,101 @@ final class PerlScriptsTest {
         }
     }
 
+    private static String name(Path script) {
+        return script.toString().replaceFirst(".*/src/main/java/holdfast/", "");
+    }
+
+    /** Writes the script behind the shared code, as a node receives it. Messages name the script's own file and line. */
+    private String assembled(Path script) throws IOException {
+        // One that goes on where another ends is sent behind it.
+        String before = script.endsWith("sshd/keys.pl") ? read(script.resolveSibling("effective.pl")) : "";
+        String text = read(COMMON) + read(FILES) + before + "#line 1 \"" + script + "\"\n" + read(script);
+        return Files.writeString(directory.resolve("assembled"), text).toString();
+    }
+
+    private record Result(int status, String output) {}
+
+    private static Result run(String... command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Result(process.waitFor(), output);
+    }
+
+    private Result compile(Path script) throws IOException, InterruptedException {
+        return run("perl", "-Mstrict", "-wc", assembled(script));
+    }
+
+    /** The violations in the script itself. The shared code is exempt. */
+    private List<String> violations(Path script) throws IOException, InterruptedException {
+        Result result = run(
+                "perlcritic",
+                "--profile=../.perlcriticrc",
+                "--profile-strictness=fatal",
+                "--verbose=%f:%l: %m [%p]\\n",
+                assembled(script));
+        // 2 means that there are violations; any other failure means that nothing was linted.
+        assertThat(result.status()).as(result.output()).isIn(0, 2);
+        return result.output()
+                .lines()
+                .filter(line -> line.startsWith(script + ":"))
+                .toList();
+    }
+
     @ParameterizedTest
     @MethodSource("scripts")
     void perlHasNoWarning(Path script) throws IOException, InterruptedException {
-        Process perl = new ProcessBuilder("perl", "-Mstrict", "-wc", "-")
-                .redirectErrorStream(true)
-                .start();
-        // One that goes on where another ends is sent behind it.
-        Path before = script.resolveSibling("effective.pl");
-        String text = script.endsWith("keys.pl") ? read(before) + read(script) : read(script);
-        perl.getOutputStream().write((read(COMMON) + read(FILES) + text).getBytes(StandardCharsets.UTF_8));
-        perl.getOutputStream().close();
+        assertThat(compile(script)).isEqualTo(new Result(0, directory.resolve("assembled") + " syntax OK\n"));
+    }
 
-        assertThat(new String(perl.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .isEqualTo("- syntax OK\n");
-        assertThat(perl.waitFor()).isZero();
+    @Test
+    void undeclaredVariableFailsCompilation() throws IOException, InterruptedException {
+        Result result = compile(Files.writeString(directory.resolve("bad.pl"), "section('name', $typo);\n"));
+
+        assertThat(result.status()).isNotZero();
+        assertThat(result.output()).contains("$typo", "bad.pl line 1");
+    }
+
+    @Test
+    @Tag("perlcritic")
+    void newScriptsPassPerlCritic() throws IOException, InterruptedException {
+        assertThat(scripts())
+                .map(PerlScriptsTest::name)
+                .as("remove deleted scripts from EXEMPT")
+                .containsAll(EXEMPT);
+        for (Path script : scripts()) {
+            if (!EXEMPT.contains(name(script))) {
+                assertThat(violations(script)).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    @Tag("perlcritic")
+    void perlCriticAcceptsScriptWithoutModules() throws IOException, InterruptedException {
+        Path script = Files.writeString(directory.resolve("good.pl"), """
+                sub first_word { my ($text) = @_; return $text =~ /^(\\S+)/ ? $1 : die "empty file\\n" }
+                contents("hostname", "/etc/hostname", \\&first_word);
+                told("kernel", "uname", "-r");
+                """);
+
+        assertThat(violations(script)).isEmpty();
+    }
+
+    @Test
+    @Tag("perlcritic")
+    void perlCriticRejectsUnsafeScript() throws IOException, InterruptedException {
+        Path script = Files.writeString(directory.resolve("bad.pl"), """
+                use POSIX;
+                open(my $in, $ARGV[0]);
+                print `ls $ARGV[0]`;
+                eval $ARGV[1];
+                """);
+
+        assertThat(String.join("\n", violations(script)))
+                .containsPattern("bad.pl:1: .*ProhibitEvilModules")
+                .containsPattern("bad.pl:2: .*ProhibitTwoArgOpen")
+                .containsPattern("bad.pl:2: .*RequireCheckedOpen")
+                .containsPattern("bad.pl:3: .*ProhibitBacktickOperators")
+                .containsPattern("bad.pl:4: .*ProhibitStringyEval");
     }
 }

@@ -100,7 +100,7 @@ class HtmlReportTest {
                     .isNotEmpty()
                     .allMatch(Clean.line(evil, 300)::equals);
             assertThat(page.select(".silent span:last-child").stream().map(Element::wholeText))
-                    .containsExactly(clean);
+                    .containsExactly(Clean.line(evil, Html.LONGEST));
         });
     }
 
