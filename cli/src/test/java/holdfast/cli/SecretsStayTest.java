@@ -75,7 +75,7 @@ final class SecretsStayTest {
 
     @BeforeEach
     void remember() throws IOException {
-        cluster = TokenNodes.start(3).access(LargeAccess.at(Instant.now(), 8));
+        cluster = TokenNodes.start(3).share(LargeAccess.at(Instant.now(), 8).files());
         PLANTED.forEach((path, text) -> cluster.share(path, text.formatted(LargeAccess.SECRET)));
         for (PracticeNode node : cluster.nodes()) {
             // Very old seeds of second factors, a line that nobody knows, and a field too many.

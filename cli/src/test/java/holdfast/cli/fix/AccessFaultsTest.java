@@ -82,7 +82,7 @@ final class AccessFaultsTest {
 
     /** What the large cluster's users have rights on, beyond what every practice node has. */
     private static PracticeCluster furnish(PracticeCluster cluster, LargeAccess access) {
-        cluster.access(access);
+        cluster.share(access.files());
         Stream<String> pooled = cluster.node(1)
                 .read("/etc/pve/user.cfg")
                 .lines()

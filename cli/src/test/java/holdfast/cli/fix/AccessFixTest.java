@@ -36,7 +36,7 @@ final class AccessFixTest extends OwnState {
     @Test
     void tokensEndAndGoOnceForAllMembersAndComeBackWithAnUndo() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            cluster.access(LargeAccess.at(Instant.now(), 8));
+            cluster.share(LargeAccess.at(Instant.now(), 8).files());
             String tokens = "(token|acl):.*svc-0[35]@pve!(old|one-year|forever).*";
             List<String> before = lines(cluster, tokens);
             assertThat(before).hasSizeGreaterThan(3);
@@ -82,7 +82,7 @@ final class AccessFixTest extends OwnState {
     @Test
     void whatWaitsForNobodyGoes() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            cluster.access(LargeAccess.at(Instant.now(), 8));
+            cluster.share(LargeAccess.at(Instant.now(), 8).files());
             Invocation fixed = fix(cluster, "--checks", "access.orphaned-acls,access.unknown-privileges");
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
             assertThat(fixed.out()).contains("remove the entries of the user ghost@pve, who does not exist");

@@ -110,7 +110,7 @@ final class AccessScanTest {
                                 String.join(", ", tenant.storages()))));
         Path file = Files.writeString(directory.resolve("policy.yml"), policy.append("] }\n"));
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            cluster.access(large);
+            cluster.share(large.files());
             Invocation run = Invocation.of(
                     "scan",
                     "-i",

@@ -320,7 +320,7 @@ final class TokenCommandTest extends OwnState {
     @Test
     void reportsAreAsTheirSchemaSays() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(2)) {
-            cluster.access(LargeAccess.at(Instant.now(), 8));
+            cluster.share(LargeAccess.at(Instant.now(), 8).files());
             JsonNode list = json(cluster, 0, "list");
             assertThat(list.get("clusters")).hasSize(1);
             assertThat(list.get("clusters").get(0).get("tokens")).hasSize(LargeAccess.TOKENS);

@@ -1,7 +1,6 @@
 package holdfast.lab.embedded;
 
 import holdfast.lab.access.HealthyAccess;
-import holdfast.lab.access.LargeAccess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -423,9 +422,9 @@ public final class PracticeCluster implements AutoCloseable {
         return this;
     }
 
-    /** The users, tokens and rights of a large cluster, with all their faults, on every node. */
-    public PracticeCluster access(LargeAccess access) {
-        access.files().forEach(this::share);
+    /** Writes files, by their paths, on every node. */
+    public PracticeCluster share(Map<String, String> files) {
+        files.forEach(this::share);
         return this;
     }
 

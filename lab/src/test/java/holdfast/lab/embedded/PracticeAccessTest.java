@@ -106,7 +106,7 @@ final class PracticeAccessTest {
 
     @Test
     void theLargeClusterIsReadAsItIs() throws IOException, InterruptedException {
-        cluster.access(LargeAccess.at(Instant.now(), 8));
+        cluster.share(LargeAccess.at(Instant.now(), 8).files());
         Said users = run(2, "pveum user list --full --output-format json");
         assertThat(users.out().split("\"userid\":")).hasSize(LargeAccess.USERS + 1);
         assertThat(users.err()).isEqualTo("""
