@@ -344,10 +344,6 @@
                  others what they wait for. -->
             <argLine>-Xshare:auto -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <systemPropertyVariables>
-              <!-- As in the program, also where a practice node is the first that uses MINA. -->
-              <org.apache.sshd.security.registrars>holdfast.node.ssh.curve25519.Curve25519</org.apache.sshd.security.registrars>
-            </systemPropertyVariables>
             <!-- Testcontainers reads these from nowhere else. Its reaper is an image to pull, and the lab sweeps its own
                  leftovers; the engine is on this machine, also when this machine is itself a container. -->
             <environmentVariables>

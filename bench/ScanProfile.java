@@ -24,7 +24,7 @@ public final class ScanProfile {
             new Part("packing answers", "holdfast\\.(session\\.PackedAnswers|run\\.Spool)"),
             new Part("judging, and findings", "holdfast\\.run\\.Assessor"),
             new Part("the report", "holdfast\\.report\\."),
-            new Part("SSH: key exchange and signatures", "org\\.bouncycastle\\.|.*\\.(curve25519|kex)\\."),
+            new Part("SSH: key exchange and signatures", "org\\.bouncycastle\\.|.*\\.kex\\."),
             new Part("SSH: cipher", "org\\.apache\\.sshd\\.common\\.(cipher|mac)\\."),
             new Part("SSH: sockets and protocol", "org\\.apache\\.sshd\\.|holdfast\\.node\\.|sun\\.nio\\.ch\\.(EPoll|Async)"),
             new Part("script, frames and visits", "holdfast\\.(session|run)\\."),

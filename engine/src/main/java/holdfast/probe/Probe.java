@@ -3,7 +3,6 @@ package holdfast.probe;
 import holdfast.memory.Memory;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -21,20 +20,6 @@ public sealed interface Probe<T> {
 
     /** The commands that have to run for it. */
     Stream<ProbeCommand> commands();
-
-    /** All that its reading is made from, not yet understood: where that is equal, the reading is. */
-    default List<?> inputs(Source source) {
-        return switch (this) {
-            case Command<?> one -> List.of(source.output(one.command()));
-            case Both<?, ?, ?> both ->
-                List.of(both.first().inputs(source), both.second().inputs(source));
-            case Attempt<?> attempt -> attempt.probe().inputs(source);
-            case Clock clock -> List.of(source.clock());
-            case Now now -> List.of(source.now());
-            case Login login -> List.of(source.login());
-            case Remembered remembered -> List.of(source.memory());
-        };
-    }
 
     /** A command with a parser that sees its output whatever the exit status was. */
     record Command<T>(ProbeCommand command, Function<Output, Reading<T>> parse) implements Probe<T> {

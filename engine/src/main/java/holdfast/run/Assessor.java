@@ -31,7 +31,6 @@ final class Assessor {
 
     private final List<Check<?>> checks;
     private final Findings findings;
-    private final AlikeVerdicts verdicts = new AlikeVerdicts();
 
     Assessor(List<Check<?>> checks, Findings findings) {
         this.checks = checks;
@@ -101,9 +100,10 @@ final class Assessor {
                 check, verdict, waiver -> waiver.names(List.of(node.name())), node.assignment.policy(), List.of(node));
     }
 
-    private Verdict judge(Check.OfNode<?> check, Visited node, Reading<Source> source) {
+    private static <F> Verdict judge(Check.OfNode<F> check, Visited node, Reading<Source> source) {
         return notProxmox(check, node).orElseGet(() -> switch (source) {
-            case Reading.Known<Source>(var known) -> verdicts.judge(check, node.questions, known);
+            case Reading.Known<Source>(var known) ->
+                Judge.node(check, node.questions.probe(check), known, node.questions.policy());
             case Reading.Unknown<Source>(var why) -> new Verdict.Unknown(why);
         });
     }

@@ -1,7 +1,5 @@
 package holdfast.node.ssh;
 
-import holdfast.node.ssh.curve25519.Curve25519;
-import holdfast.node.ssh.curve25519.X25519Exchange;
 import holdfast.text.Glob;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,17 +23,13 @@ import org.apache.sshd.common.signature.Signature;
 /** Which algorithms are proposed, and in which order. */
 final class Algorithms {
 
-    static {
-        Curve25519.prefer();
-    }
-
     /** See docs/adr/0001-key-exchange.md. */
     static final List<KeyExchangeFactory> KEX = List.copyOf(NamedFactory.setUpTransformedFactories(
             true,
             List.of(
-                    X25519Exchange.MLKEM768,
-                    X25519Exchange.PLAIN,
-                    X25519Exchange.LIBSSH,
+                    BuiltinDHFactories.mlkem768x25519,
+                    BuiltinDHFactories.curve25519,
+                    BuiltinDHFactories.curve25519_libssh,
                     BuiltinDHFactories.ecdhp256,
                     BuiltinDHFactories.ecdhp384,
                     BuiltinDHFactories.ecdhp521,

@@ -1,6 +1,5 @@
 package holdfast.node.ssh;
 
-import holdfast.node.ssh.curve25519.Curve25519;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -11,10 +10,6 @@ import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 
 /** Public keys in SSH's wire form. */
 final class Blobs {
-
-    static {
-        Curve25519.prefer();
-    }
 
     private Blobs() {}
 

@@ -1,6 +1,5 @@
 package holdfast.node.ssh;
 
-import holdfast.node.ssh.curve25519.Curve25519;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +22,6 @@ import org.apache.sshd.common.config.keys.FilePasswordProvider;
 import org.apache.sshd.common.session.SessionContext;
 import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 import org.apache.sshd.common.util.security.SecurityUtils;
-import org.apache.sshd.common.util.security.bouncycastle.BouncyCastleSecurityProviderRegistrar;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +29,6 @@ import org.jspecify.annotations.Nullable;
  * most once. The passphrase is asked for when a server has accepted the public key, not before.
  */
 final class KeyFile {
-
-    static {
-        Curve25519.prefer();
-    }
 
     private static final int ATTEMPTS = 3;
     private static final long SIZE_LIMIT = 1 << 20;
@@ -161,10 +155,6 @@ final class KeyFile {
     private KeyPair decode() throws Unusable {
         byte[] content = content().getBytes(StandardCharsets.ISO_8859_1);
         Passphrases passphrases = new Passphrases();
-        if (content().contains("-----BEGIN ENCRYPTED PRIVATE KEY-----")) {
-            // OpenSSL's own encryption is the only one for which MINA needs the whole of BouncyCastle.
-            SecurityUtils.registerSecurityProvider(new BouncyCastleSecurityProviderRegistrar());
-        }
         try {
             Iterable<KeyPair> pairs = SecurityUtils.loadKeyPairIdentities(
                     null, NamedResource.ofName(path.toString()), new ByteArrayInputStream(content), passphrases);
