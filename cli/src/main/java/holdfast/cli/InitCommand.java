@@ -8,6 +8,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.RunLookup;
 import holdfast.cli.options.ColourOption;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
@@ -322,7 +323,7 @@ final class InitCommand implements Callable<Integer> {
     /** Nodes of the scan that was just stored that could not be read. */
     private List<String> unread() {
         try (Archive archive = Archive.existing(store, new Notices(environment, false))) {
-            return archive.run(Archive.LAST).nodes().stream()
+            return archive.runs().run(RunLookup.LAST).nodes().stream()
                     .filter(node -> node.state() != NodeResult.State.OK)
                     .map(NodeResult::name)
                     .toList();

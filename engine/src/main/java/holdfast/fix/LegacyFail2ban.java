@@ -30,13 +30,13 @@ final class LegacyFail2ban {
 
     /** @param state the name of the run's directory on the node, which lists the services that were running before */
     static List<PlannedCommand> commands(Entry.Planned entry, String state, RootSession session)
-            throws NodeException, Planner.PlanException {
+            throws NodeException, PlanException {
         if (entry.reloads().stream().noneMatch(reload -> reload.command().equals(RESTART))) {
             return List.of();
         }
-        if (Planner.look(session, Set.of(), Set.of(CURRENT_JAIL)).values().stream()
+        if (RemoteFiles.look(session, Set.of(), Set.of(CURRENT_JAIL)).values().stream()
                 .anyMatch(look -> !look.digest().equals(PlannedFile.ABSENT))) {
-            throw new Planner.PlanException(
+            throw new PlanException(
                     "a later run replaced the fail2ban jail with %s, which needs this run's filter"
                             .formatted(CURRENT_JAIL),
                     "undo the later run first");

@@ -100,7 +100,7 @@ public final class Undoer {
                         entry,
                         "%s could not be asked: %s".formatted(entry.node(), Clean.line(e.why(), 400)),
                         "make it reachable, then try again"));
-            } catch (Planner.PlanException e) {
+            } catch (PlanException e) {
                 refusals.add(
                         refused(entry, e.trouble().why(), e.trouble().instead().toArray(String[]::new)));
             } catch (RuntimeException e) {
@@ -123,7 +123,7 @@ public final class Undoer {
 
     private Optional<TargetPlan> target(
             RecordedRun run, Entry.Planned entry, Map<String, Assignment> nodes, boolean half)
-            throws NodeException, Planner.PlanException {
+            throws NodeException, PlanException {
         Assignment executor = named(nodes, entry.node());
         List<Assignment> verified = new ArrayList<>();
         if (entry.members().isEmpty()) {
@@ -140,7 +140,7 @@ public final class Undoer {
                         session.run(new NodeScript(kept).call("status").text(), LIMIT, OUTPUT_LIMIT);
                 String outcome = NodeScript.value(status.output(), "outcome").orElse("");
                 if (status.output().lines().anyMatch("@guard alive"::equals)) {
-                    throw new Planner.PlanException(
+                    throw new PlanException(
                             "run %s is still under way on %s, or its rollback is".formatted(run.id(), entry.node()),
                             "wait until it has ended, then try again");
                 }
@@ -150,13 +150,13 @@ public final class Undoer {
                     return Optional.empty();
                 }
                 if (later.isPresent() && !outcome.equals("confirmed")) {
-                    throw new Planner.PlanException(
+                    throw new PlanException(
                             "run %s has changed %s since, and what it proved is not taken away"
                                     .formatted(Clean.line(later.get(), 70), entry.node()),
                             "undo that run first, if it is to go");
                 }
                 if (!status.ok() || outcome.isEmpty()) {
-                    throw new Planner.PlanException(
+                    throw new PlanException(
                             "%s does not tell how run %s ended there".formatted(entry.node(), run.id()),
                             "look at %s/%s on the node".formatted(NodeScript.BASE, kept));
                 }
@@ -168,7 +168,7 @@ public final class Undoer {
                     .flatMap(file -> withdrawn(file.before()).map(old -> notRestored(file, old)).stream())
                     .toList();
             if (!left && !notes.isEmpty() && notes.size() == entry.files().size()) {
-                throw new Planner.PlanException(notes.getFirst(), "to undo an earlier run, name it: holdfast undo RUN");
+                throw new PlanException(notes.getFirst(), "to undo an earlier run, name it: holdfast undo RUN");
             }
             if (!left && isBack(entry, files)) {
                 return Optional.empty();
@@ -251,26 +251,26 @@ public final class Undoer {
         return Membership.PROBE.read(source);
     }
 
-    private static Assignment named(Map<String, Assignment> nodes, String name) throws Planner.PlanException {
+    private static Assignment named(Map<String, Assignment> nodes, String name) throws PlanException {
         Assignment found = nodes.get(name);
         if (found == null) {
-            throw new Planner.PlanException(
+            throw new PlanException(
                     "the inventory has no %s any more".formatted(name), "use the inventory of that time: -i FILE");
         }
         return found;
     }
 
     private static List<PlannedFile> files(RecordedRun run, Entry.Planned entry, RootSession session)
-            throws NodeException, Planner.PlanException {
+            throws NodeException, PlanException {
         Set<String> shown = new LinkedHashSet<>();
         Set<String> kept = new LinkedHashSet<>();
         entry.files().forEach(file -> (file.keptOnNode() ? kept : shown).add(file.path()));
-        Map<String, Planner.Look> looks = Planner.look(session, shown, kept);
+        Map<String, RemoteFiles.Look> looks = RemoteFiles.look(session, shown, kept);
         List<PlannedFile> files = new ArrayList<>();
         for (Entry.FileChange file : entry.files()) {
-            Planner.Look look = looks.get(file.path());
+            RemoteFiles.Look look = looks.get(file.path());
             if (look == null) {
-                throw new Planner.PlanException("%s was not read".formatted(file.path()), "try again");
+                throw new PlanException("%s was not read".formatted(file.path()), "try again");
             }
             if (file.keptOnNode()) {
                 files.add(new PlannedFile(
@@ -289,7 +289,7 @@ public final class Undoer {
             Optional<WithdrawnContent> withdrawn = WithdrawnContent.in(before);
             if (withdrawn.isPresent()) {
                 if (look.text().isEmpty() || WithdrawnContent.in(look.text()).isPresent()) {
-                    throw new Planner.PlanException(
+                    throw new PlanException(
                             notRestored(file, withdrawn.get()),
                             "install the current version: holdfast fix --checks %s"
                                     .formatted(
@@ -308,7 +308,7 @@ public final class Undoer {
                 List<String> steps = new ArrayList<>(
                         PlannedFile.diff(file.path(), file.after().map(Undoer::text), look.text()));
                 steps.add("decide by hand what is right, or put the file back as run %s left it".formatted(run.id()));
-                throw new Planner.PlanException(
+                throw new PlanException(
                         "%s was changed since run %s; what was changed since is not thrown away"
                                 .formatted(file.path(), run.id()),
                         steps.toArray(String[]::new));

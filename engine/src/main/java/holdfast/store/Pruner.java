@@ -2,19 +2,107 @@ package holdfast.store;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** Removes runs, but not the rows that later runs still need. */
-final class Pruner {
+public final class Pruner {
 
-    private Pruner() {}
+    private final Transactions transactions;
+    private final Connection connection;
+    private final Entries entries;
+    private final ChainHead witness;
 
-    static void remove(Connection connection, List<Link> links) throws SQLException, StoreException {
+    Pruner(Transactions transactions, Entries entries, ChainHead witness) {
+        this.transactions = transactions;
+        this.connection = transactions.connection;
+        this.entries = entries;
+        this.witness = witness;
+    }
+
+    /**
+     * The runs that a pruning would remove, oldest first.
+     *
+     * @throws StoreException when they cannot be read
+     */
+    public List<StoredRun> prunable(Keep keep) throws StoreException {
+        return transactions.reading("read", () -> {
+            List<StoredRun> runs = new ArrayList<>();
+            for (Link link : removable(keep)) {
+                runs.add(entries.stored(link, Map.of()));
+            }
+            return List.copyOf(runs);
+        });
+    }
+
+    /**
+     * Removes runs, and what no other run needs. What was removed, by whom, and the digests of it become part of the
+     * chain.
+     *
+     * @param who asked for it
+     * @return the ids of the removed runs, oldest first
+     * @throws StoreException when it cannot be done; then nothing is removed
+     */
+    public List<String> prune(Keep keep, String who, Instant at) throws StoreException {
+        List<String> removed = new ArrayList<>();
+        Optional<Link> added = transactions.writing("pruned", () -> {
+            removed.clear();
+            List<Link> links = removable(keep);
+            if (links.isEmpty()) {
+                return Optional.empty();
+            }
+            remove(links);
+            links.forEach(link -> removed.add(link.run()));
+            return Optional.of(entries.append(
+                    Link.Kind.PRUNING,
+                    "",
+                    "",
+                    at,
+                    Note.pruning(
+                            who,
+                            keep.words(),
+                            links.stream()
+                                    .map(link -> new Note.Removed(link.seq(), link.digest(), link.run()))
+                                    .toList())));
+        });
+        if (added.isPresent()) {
+            witness.note(added.get().seq(), added.get().digest());
+            try {
+                transactions.database.shrink(connection);
+            } catch (SQLException e) {
+                throw transactions.database.explained(e, "made smaller, although old runs were removed");
+            }
+        }
+        return List.copyOf(removed);
+    }
+
+    private List<Link> removable(Keep keep) throws SQLException, StoreException {
+        Set<String> approved = entries.approvals().keySet();
+        Map<List<String>, Integer> newer = new HashMap<>();
+        List<Link> removable = new ArrayList<>();
+        Link.each(connection, "WHERE kind IN ('run', 'operation') ORDER BY seq DESC", List.of(), link -> {
+            int rank = newer.merge(List.of(link.series(), link.command()), 1, Integer::sum);
+            boolean old = switch (keep) {
+                case Keep.Since since -> link.at() < since.since().toEpochMilli();
+                case Keep.Last last -> rank > last.count();
+            };
+            if (old && rank > 1 && !approved.contains(link.run())) {
+                removable.add(link);
+            }
+        });
+        Collections.reverse(removable);
+        return removable;
+    }
+
+    private void remove(List<Link> links) throws SQLException, StoreException {
         Set<Long> removed = new HashSet<>();
         links.forEach(link -> removed.add(link.seq()));
         Map<String, TreeSet<Long>> kept = new HashMap<>();

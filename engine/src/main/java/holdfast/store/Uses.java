@@ -14,26 +14,58 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** What is remembered of who uses a cluster's API, as rows. */
-final class Uses {
+public final class Uses {
 
     private record Place(String name, String address) {}
 
-    static final String TABLE = "api_use";
+    private static final String TABLE = "api_use";
 
     /** Of a cluster that no scan has seen for so many days nothing is kept. */
     private static final int KEPT = 400;
 
     private static final Place TOLD = new Place("", "");
 
-    private Uses() {}
+    private final Transactions transactions;
+    private final Connection connection;
 
-    static Memory read(Connection connection, String cluster) throws SQLException, StoreException {
+    Uses(Transactions transactions) {
+        this.transactions = transactions;
+        this.connection = transactions.connection;
+    }
+
+    /**
+     * What earlier scans learned of who uses a cluster's API.
+     *
+     * @throws StoreException when it cannot be read
+     */
+    public Memory memory(String cluster) throws StoreException {
+        return transactions.reading("read", () -> transactions.has(TABLE) ? read(cluster) : Memory.NONE);
+    }
+
+    /**
+     * Remembers what a scan saw besides what was known; of several scans at once nothing is lost.
+     *
+     * @param seen by cluster: makes what is known now from what was known before
+     * @throws StoreException when it cannot be written
+     */
+    public void remember(Map<String, UnaryOperator<Memory>> seen) throws StoreException {
+        transactions.writing("written", () -> {
+            for (Map.Entry<String, UnaryOperator<Memory>> one : seen.entrySet()) {
+                write(one.getKey(), one.getValue().apply(read(one.getKey())));
+            }
+            forget(Instant.now());
+            return seen.size();
+        });
+    }
+
+    private Memory read(String cluster) throws SQLException, StoreException {
         Optional<Days> told = Optional.empty();
         SortedMap<String, Days> found = new TreeMap<>();
         SortedMap<String, SortedMap<String, Days>> used = new TreeMap<>();
-        for (Map.Entry<Place, Days> row : rows(connection, cluster).entrySet()) {
+        for (Map.Entry<Place, Days> row : rows(cluster).entrySet()) {
             Place place = row.getKey();
             if (place.equals(TOLD)) {
                 told = Optional.of(row.getValue());
@@ -47,14 +79,14 @@ final class Uses {
     }
 
     /** Puts it in the place of what was remembered; what is the same is left alone. */
-    static void write(Connection connection, String cluster, Memory memory) throws SQLException, StoreException {
+    private void write(String cluster, Memory memory) throws SQLException, StoreException {
         Map<Place, Days> wanted = new HashMap<>();
         memory.told().ifPresent(days -> wanted.put(TOLD, days));
         memory.found().forEach((name, days) -> wanted.put(new Place(name, ""), days));
         memory.used()
                 .forEach((name, addresses) ->
                         addresses.forEach((address, days) -> wanted.put(new Place(name, address), days)));
-        for (Map.Entry<Place, Days> former : rows(connection, cluster).entrySet()) {
+        for (Map.Entry<Place, Days> former : rows(cluster).entrySet()) {
             Place place = former.getKey();
             if (!wanted.remove(place, former.getValue())) {
                 Sql.update(
@@ -77,14 +109,14 @@ final class Uses {
         }
     }
 
-    static void forget(Connection connection, Instant now) throws SQLException, StoreException {
+    private void forget(Instant now) throws SQLException, StoreException {
         Sql.update(
                 connection,
                 "DELETE FROM api_use WHERE cluster IN (SELECT cluster FROM api_use GROUP BY cluster HAVING MAX(last_day) < ?)",
                 now.atZone(ZoneOffset.UTC).toLocalDate().toEpochDay() - KEPT);
     }
 
-    private static Map<Place, Days> rows(Connection connection, String cluster) throws SQLException, StoreException {
+    private Map<Place, Days> rows(String cluster) throws SQLException, StoreException {
         Map<Place, Days> rows = new HashMap<>();
         Sql.query(
                 connection,

@@ -220,27 +220,30 @@ abstract class StoreContract {
                 Store other = open()) {
             Instant now = Instant.parse("2026-11-22T04:00:00Z");
             Duration limit = Duration.ofMinutes(5);
-            assertThat(store.claim("s", "mail", now, limit)).isTrue();
-            assertThat(other.claim("s", "mail", now.plusSeconds(1), limit)).isFalse();
-            assertThat(other.claim("s", "webhook", now, limit)).isTrue();
-            store.recordSent("s", "mail", Map.of("a", "1"), now);
-            assertThat(store.sent("s", "mail")).isEqualTo(Map.of("a", "1"));
-            store.release("s", "mail");
-            assertThat(other.claim("s", "mail", now.plusSeconds(2), limit)).isTrue();
-            assertThat(store.claim("s", "mail", now.plusSeconds(400), limit)).isTrue();
+            assertThat(store.notifications().claim("s", "mail", now, limit)).isTrue();
+            assertThat(other.notifications().claim("s", "mail", now.plusSeconds(1), limit))
+                    .isFalse();
+            assertThat(other.notifications().claim("s", "webhook", now, limit)).isTrue();
+            store.notifications().recordSent("s", "mail", Map.of("a", "1"), now);
+            assertThat(store.notifications().sent("s", "mail")).isEqualTo(Map.of("a", "1"));
+            store.notifications().release("s", "mail");
+            assertThat(other.notifications().claim("s", "mail", now.plusSeconds(2), limit))
+                    .isTrue();
+            assertThat(store.notifications().claim("s", "mail", now.plusSeconds(400), limit))
+                    .isTrue();
         }
     }
 
     @Test
     void whatSomebodyWasToldIsRememberedForEachWay() throws Exception {
         try (Store store = open()) {
-            assertThat(store.sent("s", "mail")).isEmpty();
-            store.recordSent("s", "mail", Map.of("a", "1", "b", "2"), Instant.EPOCH);
-            store.recordSent("s", "webhook", Map.of("a", "9"), Instant.EPOCH);
-            store.recordSent("s", "mail", Map.of("b", "3", "c", "4"), Instant.EPOCH);
-            assertThat(store.sent("s", "mail")).isEqualTo(Map.of("b", "3", "c", "4"));
-            assertThat(store.sent("s", "webhook")).isEqualTo(Map.of("a", "9"));
-            assertThat(store.sent("other", "mail")).isEmpty();
+            assertThat(store.notifications().sent("s", "mail")).isEmpty();
+            store.notifications().recordSent("s", "mail", Map.of("a", "1", "b", "2"), Instant.EPOCH);
+            store.notifications().recordSent("s", "webhook", Map.of("a", "9"), Instant.EPOCH);
+            store.notifications().recordSent("s", "mail", Map.of("b", "3", "c", "4"), Instant.EPOCH);
+            assertThat(store.notifications().sent("s", "mail")).isEqualTo(Map.of("b", "3", "c", "4"));
+            assertThat(store.notifications().sent("s", "webhook")).isEqualTo(Map.of("a", "9"));
+            assertThat(store.notifications().sent("other", "mail")).isEmpty();
         }
     }
 
@@ -448,11 +451,11 @@ abstract class StoreContract {
             long rows = rows("change");
             Keep keep = new Keep.Since(SomeRuns.empty(6, "scan", "").startedAt());
             List<String> announced =
-                    store.prunable(keep).stream().map(StoredRun::id).toList();
+                    store.pruner().prunable(keep).stream().map(StoredRun::id).toList();
             assertThat(announced).containsExactly(ids(0, 1, 3, 4, 5));
-            assertThat(store.prune(keep, "ann", NOW)).isEqualTo(announced);
+            assertThat(store.pruner().prune(keep, "ann", NOW)).isEqualTo(announced);
             assertThat(rows("change")).isLessThan(rows);
-            assertThat(store.prune(keep, "ann", NOW)).isEmpty();
+            assertThat(store.pruner().prune(keep, "ann", NOW)).isEmpty();
             for (Run run : runs) {
                 if (announced.contains(run.id())) {
                     assertThatThrownBy(() -> store.read(run.id())).hasMessageContaining("removed");
@@ -465,7 +468,7 @@ abstract class StoreContract {
             assertThat(after.pruned()).isEqualTo(5);
             // And again, over what the first one left.
             add(store, SomeRuns.fleet(20, 6, 12));
-            store.prune(new Keep.Last(1), "ann", NOW);
+            store.pruner().prune(new Keep.Last(1), "ann", NOW);
             add(store, SomeRuns.fleet(21, 7, 12));
             assertThat(store.verify(Claims.NONE).faults()).isEmpty();
             assertThat(JsonReport.render(store.read(SomeRuns.id(2)))).isEqualTo(JsonReport.render(runs.get(2)));
@@ -514,7 +517,7 @@ abstract class StoreContract {
             Memory seen = uses("ann@pve", "192.0.2." + i, i);
             work.add(() -> {
                 try (Store store = open()) {
-                    store.remember(Map.of("lab", before -> both(before, seen), "other", before -> seen));
+                    store.uses().remember(Map.of("lab", before -> both(before, seen), "other", before -> seen));
                 }
                 return "";
             });
@@ -525,17 +528,17 @@ abstract class StoreContract {
             }
         }
         try (Store store = open()) {
-            Memory known = store.memory("lab");
+            Memory known = store.uses().memory("lab");
             assertThat(known.usesOf("ann@pve"))
                     .hasSize(4)
                     .containsEntry("192.0.2.3", new Memory.Days(DAY.plusDays(3), DAY.plusDays(3)));
             assertThat(known.told()).contains(new Memory.Days(DAY, DAY.plusDays(4)));
             assertThat(known.found()).containsOnlyKeys("ann@pve");
-            assertThat(store.memory("other").usesOf("ann@pve")).hasSize(1);
-            assertThat(store.memory("nobody")).isEqualTo(Memory.NONE);
-            store.remember(Map.of("lab", before -> Memory.NONE));
-            assertThat(store.memory("lab")).isEqualTo(Memory.NONE);
-            assertThat(store.memory("other")).isNotEqualTo(Memory.NONE);
+            assertThat(store.uses().memory("other").usesOf("ann@pve")).hasSize(1);
+            assertThat(store.uses().memory("nobody")).isEqualTo(Memory.NONE);
+            store.uses().remember(Map.of("lab", before -> Memory.NONE));
+            assertThat(store.uses().memory("lab")).isEqualTo(Memory.NONE);
+            assertThat(store.uses().memory("other")).isNotEqualTo(Memory.NONE);
         }
     }
 
@@ -565,14 +568,14 @@ abstract class StoreContract {
         KeptAnswer second = new KeptAnswer("q", now, "");
         KeptAnswer old = new KeptAnswer("q", now.minus(Duration.ofDays(31)), "old");
         try (Store store = open()) {
-            assertThat(store.lastVisit("pve1")).isEmpty();
-            store.keepVisits(Map.of("pve2", Map.of("log", old)), /* isLast= */ true, old.at());
-            store.keepVisits(Map.of("pve1", Map.of("dear", first, "log", first)), /* isLast= */ false, now);
-            assertThat(store.lastVisit("pve2")).containsOnlyKeys("log");
-            store.keepVisits(Map.of("pve1", Map.of("log", second)), /* isLast= */ true, now);
-            assertThat(store.lastVisit("pve1"))
+            assertThat(store.probeCache().read("pve1")).isEmpty();
+            store.probeCache().write(Map.of("pve2", Map.of("log", old)), /* isLast= */ true, old.at());
+            store.probeCache().write(Map.of("pve1", Map.of("dear", first, "log", first)), /* isLast= */ false, now);
+            assertThat(store.probeCache().read("pve2")).containsOnlyKeys("log");
+            store.probeCache().write(Map.of("pve1", Map.of("log", second)), /* isLast= */ true, now);
+            assertThat(store.probeCache().read("pve1"))
                     .containsExactlyInAnyOrderEntriesOf(Map.of("dear", first, "log", second));
-            assertThat(store.lastVisit("pve2")).isEmpty();
+            assertThat(store.probeCache().read("pve2")).isEmpty();
             assertThat(store.verify(Claims.NONE).faults()).isEmpty();
         }
     }
@@ -603,17 +606,19 @@ abstract class StoreContract {
     void shardsBecomeOneRunWhenTheLastIsThere() throws StoreException {
         Round round = new Round("fleet", "", 3);
         try (Store store = open()) {
-            assertThat(store.addPart(round, 3, part(3, 1), NOW)).containsExactly(1, 2);
-            assertThat(store.addPart(round, 1, part(1, 1), NOW)).containsExactly(2);
-            assertThat(store.join(round, StoreContract::joined, NOW)).isEmpty();
+            assertThat(store.shards().addPart(round, 3, part(3, 1), NOW)).containsExactly(1, 2);
+            assertThat(store.shards().addPart(round, 1, part(1, 1), NOW)).containsExactly(2);
+            assertThat(store.shards().join(round, StoreContract::joined, NOW)).isEmpty();
             assertThat(store.list(Filter.ALL)).isEmpty();
-            assertThat(store.addPart(round, 1, part(1, 2), NOW))
+            assertThat(store.shards().addPart(round, 1, part(1, 2), NOW))
                     .as("the same again, since it was killed")
                     .containsExactly(2);
-            assertThat(store.addPart(round, 2, part(2, 1), NOW)).isEmpty();
+            assertThat(store.shards().addPart(round, 2, part(2, 1), NOW)).isEmpty();
 
-            Run whole =
-                    store.join(round, StoreContract::joined, NOW).orElseThrow().run();
+            Run whole = store.shards()
+                    .join(round, StoreContract::joined, NOW)
+                    .orElseThrow()
+                    .run();
             assertThat(whole.nodes()).extracting(NodeResult::name).hasSize(12).doesNotHaveDuplicates();
             assertThat(whole.nodes())
                     .as("what came last of a shard counts")
@@ -623,7 +628,7 @@ abstract class StoreContract {
                             part(1, 2).nodes().getFirst().name(),
                             part(1, 2).nodes().getFirst().durationMillis()));
             assertThat(JsonReport.render(store.read(whole.id()))).isEqualTo(JsonReport.render(whole));
-            assertThat(store.join(round, StoreContract::joined, NOW)).isEmpty();
+            assertThat(store.shards().join(round, StoreContract::joined, NOW)).isEmpty();
             assertThat(store.list(Filter.ALL)).hasSize(1);
             assertThat(store.verify(Claims.NONE).faults()).isEmpty();
         }
@@ -632,20 +637,20 @@ abstract class StoreContract {
     @Test
     void shardsThatEndAtOnceMakeOneRun() throws Exception {
         Round round = new Round("fleet", "4711", 3);
-        List<Callable<Optional<Store.Joined>>> shards = new ArrayList<>();
+        List<Callable<Optional<Shards.Joined>>> shards = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
             int shard = number;
             shards.add(() -> {
                 try (Store store = open()) {
-                    store.addPart(round, shard, part(shard, 1), NOW);
-                    return store.join(round, StoreContract::joined, NOW);
+                    store.shards().addPart(round, shard, part(shard, 1), NOW);
+                    return store.shards().join(round, StoreContract::joined, NOW);
                 }
             });
         }
         open().close();
         try (ExecutorService threads = Executors.newFixedThreadPool(3)) {
             int made = 0;
-            for (Future<Optional<Store.Joined>> shard : threads.invokeAll(shards, 1, TimeUnit.MINUTES)) {
+            for (Future<Optional<Shards.Joined>> shard : threads.invokeAll(shards, 1, TimeUnit.MINUTES)) {
                 made += shard.get().isPresent() ? 1 : 0;
             }
             assertThat(made).isEqualTo(1);
@@ -661,19 +666,20 @@ abstract class StoreContract {
         Round unnamed = new Round("fleet", "", 2);
         Instant tomorrow = NOW.plus(Duration.ofHours(24));
         try (Store store = open()) {
-            store.addPart(unnamed, 1, part(1, 1), NOW);
-            assertThat(store.addPart(new Round("fleet", "a", 2), 2, part(2, 1), NOW))
+            store.shards().addPart(unnamed, 1, part(1, 1), NOW);
+            assertThat(store.shards().addPart(new Round("fleet", "a", 2), 2, part(2, 1), NOW))
                     .containsExactly(1);
-            assertThat(store.addPart(new Round("other", "", 2), 2, part(2, 1), NOW))
+            assertThat(store.shards().addPart(new Round("other", "", 2), 2, part(2, 1), NOW))
                     .containsExactly(1);
-            assertThat(store.addPart(unnamed, 2, part(2, 2), tomorrow))
+            assertThat(store.shards().addPart(unnamed, 2, part(2, 2), tomorrow))
                     .as("yesterday's is no part of tonight's run")
                     .containsExactly(1);
-            assertThat(store.begin(unnamed, 2, tomorrow, known -> "first")).isEqualTo("first");
-            assertThat(store.addPart(unnamed, 1, part(1, 2), tomorrow))
+            assertThat(store.shards().begin(unnamed, 2, tomorrow, known -> "first"))
+                    .isEqualTo("first");
+            assertThat(store.shards().addPart(unnamed, 1, part(1, 2), tomorrow))
                     .as("2 began again, and has not ended")
                     .containsExactly(2);
-            assertThat(store.begin(unnamed, 1, tomorrow, known -> "second"))
+            assertThat(store.shards().begin(unnamed, 1, tomorrow, known -> "second"))
                     .as("all go by what the first said")
                     .isEqualTo("first");
         }
@@ -684,30 +690,32 @@ abstract class StoreContract {
         Round monday = new Round("fleet", "monday", 3);
         Round tuesday = new Round("fleet", "tuesday", 3);
         try (Store store = open()) {
-            assertThat(store.unfinished(monday, NOW)).isEmpty();
-            store.begin(monday, 1, NOW, known -> "first");
+            assertThat(store.shards().unfinished(monday, NOW)).isEmpty();
+            store.shards().begin(monday, 1, NOW, known -> "first");
             for (int shard = 1; shard <= 3; shard++) {
-                store.addPart(monday, shard, part(shard, 1), NOW);
+                store.shards().addPart(monday, shard, part(shard, 1), NOW);
             }
-            assertThat(store.join(monday, StoreContract::joined, NOW)).isPresent();
-            assertThat(store.begin(monday, 2, NOW, known -> "second"))
+            assertThat(store.shards().join(monday, StoreContract::joined, NOW)).isPresent();
+            assertThat(store.shards().begin(monday, 2, NOW, known -> "second"))
                     .as("a shard that runs again takes the same hosts")
                     .isEqualTo("first");
 
-            assertThat(store.unfinished(tuesday, NOW)).as("it is whole").isEmpty();
-            store.begin(tuesday, 1, NOW.plusSeconds(60), known -> "");
-            store.addPart(tuesday, 1, part(1, 2), NOW.plusSeconds(60));
+            assertThat(store.shards().unfinished(tuesday, NOW))
+                    .as("it is whole")
+                    .isEmpty();
+            store.shards().begin(tuesday, 1, NOW.plusSeconds(60), known -> "");
+            store.shards().addPart(tuesday, 1, part(1, 2), NOW.plusSeconds(60));
             Instant later = NOW.plus(Duration.ofDays(2));
             Round unnamed = new Round("fleet", "", 2);
-            assertThat(store.unfinished(unnamed, later))
+            assertThat(store.shards().unfinished(unnamed, later))
                     .contains(new Unfinished(tuesday, NOW.plusSeconds(60), List.of(1)));
-            store.begin(unnamed, 1, later, known -> "");
-            assertThat(store.unfinished(unnamed, later))
+            store.shards().begin(unnamed, 1, later, known -> "");
+            assertThat(store.shards().unfinished(unnamed, later))
                     .as("the first shard has told it")
                     .isEmpty();
-            store.addPart(unnamed, 1, part(1, 3), later);
+            store.shards().addPart(unnamed, 1, part(1, 3), later);
             Instant next = later.plus(Duration.ofDays(1));
-            assertThat(store.unfinished(unnamed, next)).contains(new Unfinished(unnamed, later, List.of(1)));
+            assertThat(store.shards().unfinished(unnamed, next)).contains(new Unfinished(unnamed, later, List.of(1)));
         }
     }
 
@@ -715,9 +723,9 @@ abstract class StoreContract {
     void aClockThatIsWrongTakesNothingFromOtherSeries() throws StoreException {
         Round round = new Round("fleet", "", 2);
         try (Store store = open()) {
-            store.addPart(round, 1, part(1, 1), NOW);
-            store.addPart(new Round("other", "", 2), 1, part(1, 1), NOW.plus(Duration.ofDays(900)));
-            assertThat(store.addPart(round, 2, part(2, 1), NOW)).isEmpty();
+            store.shards().addPart(round, 1, part(1, 1), NOW);
+            store.shards().addPart(new Round("other", "", 2), 1, part(1, 1), NOW.plus(Duration.ofDays(900)));
+            assertThat(store.shards().addPart(round, 2, part(2, 1), NOW)).isEmpty();
         }
     }
 
@@ -726,8 +734,9 @@ abstract class StoreContract {
         Round round = new Round("fleet", "", 1);
         try (Store store = open()) {
             Files.createFile(state.resolve("history-heads"));
-            store.addPart(round, 1, part(1, 1), NOW);
-            Store.Joined joined = store.join(round, StoreContract::joined, NOW).orElseThrow();
+            store.shards().addPart(round, 1, part(1, 1), NOW);
+            Shards.Joined joined =
+                    store.shards().join(round, StoreContract::joined, NOW).orElseThrow();
             assertThat(joined.trouble()).isPresent();
             assertThat(store.read(joined.run().id()).nodes())
                     .hasSameSizeAs(joined.run().nodes());
@@ -757,7 +766,7 @@ abstract class StoreContract {
                             nodes,
                             List.of(cluster(nodes.get(0).name(), nodes.get(1).name()))),
                     Optional.empty());
-            store.begin(new Round("fleet", "", 2), 1, NOW, known -> {
+            store.shards().begin(new Round("fleet", "", 2), 1, NOW, known -> {
                 assertThat(known.hosts())
                         .containsExactlyInAnyOrder(
                                 nodes.get(0).name(), nodes.get(1).name());
@@ -766,7 +775,7 @@ abstract class StoreContract {
         }
         tamper("UPDATE content SET body = substr(body, 2)");
         try (Store store = open()) {
-            store.begin(new Round("fleet", "", 3), 1, NOW, known -> {
+            store.shards().begin(new Round("fleet", "", 3), 1, NOW, known -> {
                 assertThat(known.hosts()).hasSizeLessThan(2);
                 return "";
             });
@@ -782,7 +791,7 @@ abstract class StoreContract {
             Run next = SomeRuns.fleet(2, 3, 2);
             // A member that is silent tonight is still one.
             store.add(next.with(next.nodes(), List.of(cluster(names.get(0)))), Optional.empty());
-            store.begin(new Round("fleet", "", 2), 1, NOW, known -> {
+            store.shards().begin(new Round("fleet", "", 2), 1, NOW, known -> {
                 assertThat(known.hosts()).containsExactlyInAnyOrderElementsOf(names);
                 assertThat(known.clusterOf()).containsOnlyKeys(names.get(0), names.get(1));
                 assertThat(known.clusterOf().values())
@@ -817,8 +826,8 @@ abstract class StoreContract {
         try (Store store = open()) {
             assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
             assertThat(store.verify(Claims.NONE).faults()).isEmpty();
-            assertThat(store.memory("lab")).isEqualTo(Memory.NONE);
-            store.remember(Map.of("lab", before -> uses("ann@pve", "192.0.2.1", 1)));
+            assertThat(store.uses().memory("lab")).isEqualTo(Memory.NONE);
+            store.uses().remember(Map.of("lab", before -> uses("ann@pve", "192.0.2.1", 1)));
             add(store, SomeRuns.fleet(2, 3, 4));
             assertThat(store.verify(Claims.NONE).faults()).isEmpty();
         }
@@ -838,7 +847,8 @@ abstract class StoreContract {
             statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 3");
         }
         try (Store store = open()) {
-            assertThat(store.addPart(new Round("fleet", "", 2), 1, run, NOW)).containsExactly(2);
+            assertThat(store.shards().addPart(new Round("fleet", "", 2), 1, run, NOW))
+                    .containsExactly(2);
             assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
             assertThat(store.verify(Claims.NONE).faults()).isEmpty();
         }
@@ -855,7 +865,7 @@ abstract class StoreContract {
             statement.executeUpdate("INSERT INTO answer VALUES ('pve1', 'dear', 'q', 7, 'text')");
         }
         try (Store store = open()) {
-            assertThat(store.lastVisit("pve1"))
+            assertThat(store.probeCache().read("pve1"))
                     .isEqualTo(Map.of("dear", new KeptAnswer("q", Instant.ofEpochMilli(7), "text")));
         }
     }

@@ -9,6 +9,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.ReportData;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.scan.ConsoleView;
 import holdfast.fix.Outcome;
@@ -269,7 +270,7 @@ final class ChangeOperation implements AutoCloseable {
         archive.keep(run, Optional.of(id));
         if (options.printed().isPresent()) {
             ReportFormat format = options.printed().get();
-            RunOptions.print(screen, format, options.heading.on(archive.reported(run, Optional.empty(), format)));
+            RunOptions.print(screen, format, options.heading.on(ReportData.of(archive, run, Optional.empty(), format)));
         } else {
             console(done, run);
         }
@@ -277,7 +278,7 @@ final class ChangeOperation implements AutoCloseable {
         if (waiting != null && waiting.ended()) {
             return 130;
         }
-        RunOptions.write(files, format -> options.heading.on(archive.reported(run, Optional.empty(), format)));
+        RunOptions.write(files, format -> options.heading.on(ReportData.of(archive, run, Optional.empty(), format)));
         return archive.broken() ? Math.max(code, 3) : code;
     }
 

@@ -8,6 +8,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.RunLookup;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
@@ -125,7 +126,7 @@ public final class UndoCommand implements Callable<Integer> {
         // What is changed is said each time.
         inventory.chosen().forEach(notices);
         loaded.notices(hosts).forEach(facts);
-        if (wanted.equals(Archive.LAST)) {
+        if (wanted.equals(RunLookup.LAST)) {
             notices.accept("the last run that changed something is %s, a %s by %s"
                     .formatted(
                             recorded.id(),
@@ -182,7 +183,7 @@ public final class UndoCommand implements Callable<Integer> {
 
     private RecordedRun recorded() {
         try {
-            RecordedRun run = wanted.equals(Archive.LAST)
+            RecordedRun run = wanted.equals(RunLookup.LAST)
                     ? environment.runs().last()
                     : environment.runs().read(wanted);
             if (run.started().check()) {

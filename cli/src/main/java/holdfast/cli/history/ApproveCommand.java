@@ -66,11 +66,11 @@ public final class ApproveCommand implements Callable<Integer> {
         if (why.isBlank() || name.isBlank()) {
             throw new UsageError("an approval has a reason and a name: --why 'after the change 4711'");
         }
-        if (wanted.equals(Archive.APPROVED) || wanted.contains("/") || wanted.endsWith(".json")) {
+        if (wanted.equals(RunLookup.APPROVED) || wanted.contains("/") || wanted.endsWith(".json")) {
             throw new UsageError("approve takes a stored run: last, or an id that 'holdfast history' lists");
         }
         try (Archive archive = Archive.existing(options, new Notices(environment, false))) {
-            Run run = archive.run(wanted);
+            Run run = archive.runs().run(wanted);
             if (!run.command().equals("scan")) {
                 throw new UsageError("%s is a %s; approve a scan, which tells the state of everything that was selected"
                         .formatted(run.id(), Clean.line(run.command(), 20)));

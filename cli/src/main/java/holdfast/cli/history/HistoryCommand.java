@@ -96,7 +96,7 @@ public final class HistoryCommand implements Callable<Integer> {
             if (run == null) {
                 list(runs, opened.store());
             } else {
-                show(runs, run.equals(Archive.LAST) ? newest(runs, opened.store()) : run, opened.store());
+                show(runs, run.equals(RunLookup.LAST) ? newest(runs, opened.store()) : run, opened.store());
             }
         } catch (JournalException e) {
             throw new UsageError(e.why());

@@ -88,7 +88,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
     }
 
     private int prune(Store store, Keep rule, Instant now) throws StoreException {
-        List<StoredRun> runs = store.prunable(rule);
+        List<StoredRun> runs = store.pruner().prunable(rule);
         if (runs.isEmpty()) {
             terminal.out().println("nothing to remove");
             return 0;
@@ -112,7 +112,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
                 return 0;
             }
         }
-        int removed = store.prune(rule, Operator.name(), now).size();
+        int removed = store.pruner().prune(rule, Operator.name(), now).size();
         terminal.out().println(removed == 1 ? "1 run was removed" : removed + " runs were removed");
         return 0;
     }

@@ -26,7 +26,7 @@ public final class RunNames {
     /** With what each was, the newest first. */
     public static Map<String, String> newest(Environment environment) {
         Map<String, String> names = new LinkedHashMap<>();
-        names.put(Archive.LAST, "the newest");
+        names.put(RunLookup.LAST, "the newest");
         List<StoredRun> stored = stored(environment);
         List<HistoryEntry> entries = HistoryEntry.of(recorded(environment), stored);
         for (HistoryEntry entry : entries.reversed()) {
@@ -44,7 +44,7 @@ public final class RunNames {
     /** Those that changed something, the newest first: the others leave nothing to undo. */
     public static Map<String, String> changing(Environment environment) {
         Map<String, String> names = new LinkedHashMap<>();
-        names.put(Archive.LAST, "the newest that changed something");
+        names.put(RunLookup.LAST, "the newest that changed something");
         for (RecordedRun.Summary run : recorded(environment).reversed()) {
             if (!run.started().check()) {
                 names.put(

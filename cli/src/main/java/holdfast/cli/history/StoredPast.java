@@ -35,7 +35,7 @@ public final class StoredPast implements Past {
     @Override
     public synchronized Memory ofCluster(String cluster) {
         try {
-            return store.isEmpty() ? Memory.NONE : store.get().memory(cluster);
+            return store.isEmpty() ? Memory.NONE : store.get().uses().memory(cluster);
         } catch (StoreException e) {
             notices.trouble("who used the API before this scan is not known: " + e.why());
             return Memory.NONE;
@@ -47,7 +47,7 @@ public final class StoredPast implements Past {
         try {
             return deep || unreadable || store.isEmpty()
                     ? Map.of()
-                    : store.get().lastVisit(machine);
+                    : store.get().probeCache().read(machine);
         } catch (StoreException e) {
             unreadable = true;
             notices.trouble("all is asked again, since the answers before cannot be read: " + e.why());
@@ -75,7 +75,9 @@ public final class StoredPast implements Past {
     private void write(boolean isLast) {
         try {
             if (store.isPresent() && !unwritable) {
-                store.get().keepVisits(pending, isLast, notices.environment().now());
+                store.get()
+                        .probeCache()
+                        .write(pending, isLast, notices.environment().now());
             }
         } catch (StoreException e) {
             unwritable = true;

@@ -78,7 +78,9 @@ public final class Notifier {
             try {
                 // Who chose other topics before was told other things.
                 String way = channel.id() + " " + topics;
-                if (!archive.store().claim(series, way, notices.environment().now(), CLAIM)) {
+                if (!archive.store()
+                        .notifications()
+                        .claim(series, way, notices.environment().now(), CLAIM)) {
                     notices.accept("another run is just telling %s; the next one tells what is left"
                             .formatted(channel.name()));
                     continue;
@@ -86,7 +88,7 @@ public final class Notifier {
                 try {
                     all &= send(archive.store(), channel, way, series, run, news);
                 } finally {
-                    archive.store().release(series, way);
+                    archive.store().notifications().release(series, way);
                 }
             } catch (StoreException e) {
                 all = false;
@@ -98,18 +100,19 @@ public final class Notifier {
 
     private boolean send(Store store, Channel channel, String way, String series, Optional<Run> run, News news)
             throws InterruptedException, StoreException {
-        Map<String, String> before = store.sent(series, way);
+        Map<String, String> before = store.notifications().sent(series, way);
         Notification notification = news.after(before);
         if (before.isEmpty() && notification.events().isEmpty() && !leads(channel)) {
             // Not remembered: the next run is the first again.
             return false;
         }
         boolean delivered = notification.events().isEmpty() || deliver(channel, series, run, notification);
-        store.recordSent(
-                series,
-                way,
-                delivered ? notification.conditions() : notification.withoutEvents(before),
-                notices.environment().now());
+        store.notifications()
+                .recordSent(
+                        series,
+                        way,
+                        delivered ? notification.conditions() : notification.withoutEvents(before),
+                        notices.environment().now());
         if (notification.events().isEmpty()) {
             notices.accept(
                     before.isEmpty()

@@ -6,6 +6,7 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.RunLookup;
 import holdfast.cli.options.DriftThreshold;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.ScreenOptions;
@@ -85,8 +86,8 @@ final class ReportDiffCommand implements Callable<Integer> {
     public Integer call() {
         Terminal screen = view.on(terminal);
         try (Archive archive = Archive.existing(options, new Notices(environment, view.quiet), earlier, later)) {
-            Run after = archive.run(later);
-            Archive.Former former = archive.comparedWith(earlier, after);
+            Run after = archive.runs().run(later);
+            RunLookup.Former former = archive.runs().comparedWith(earlier, after);
             Drift drift = Drift.between(former.run(), after, former.what());
             if (format.json()) {
                 screen.out().print(DriftReport.render(after.id(), drift));

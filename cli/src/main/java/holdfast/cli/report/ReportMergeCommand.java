@@ -8,7 +8,9 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Typed;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
-import holdfast.cli.history.Archive;
+import holdfast.cli.history.ReportData;
+import holdfast.cli.history.RunLookup;
+import holdfast.cli.history.ShardedRun;
 import holdfast.cli.options.HeadingOptions;
 import holdfast.cli.options.ResultOptions;
 import holdfast.cli.options.ScreenOptions;
@@ -99,7 +101,7 @@ final class ReportMergeCommand implements Callable<Integer> {
         Map<String, Run> parts = new LinkedHashMap<>();
         JsonReader.Reports reports = new JsonReader.Reports();
         for (Path part : files) {
-            if (parts.put(part.toString(), Archive.report(part, reports)) != null) {
+            if (parts.put(part.toString(), RunLookup.report(part, reports)) != null) {
                 throw new UsageError("%s is named twice".formatted(part));
             }
         }
@@ -116,7 +118,7 @@ final class ReportMergeCommand implements Callable<Integer> {
         }
         int shown = 0;
         if (!merge.split().isEmpty()) {
-            new Notices(environment, view.quiet).trouble(Archive.apart(merge.split()));
+            new Notices(environment, view.quiet).trouble(ShardedRun.apart(merge.split()));
             shown = 3;
         }
         Optional<ReportFormat> made = ReportFormat.of(format);
@@ -124,7 +126,7 @@ final class ReportMergeCommand implements Callable<Integer> {
             new ConsoleView(screen, verbose, all, Typed.NOTHING).show(merge.run());
             return shown;
         }
-        Reported reported = heading.on(Archive.reported(merge.run(), made.get()));
+        Reported reported = heading.on(ReportData.of(merge.run(), made.get()));
         return result.put(screen, file, made.get().render(reported)) ? shown : 1;
     }
 }

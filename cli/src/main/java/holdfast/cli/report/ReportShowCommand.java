@@ -9,6 +9,8 @@ import holdfast.cli.console.Typed;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.ReportData;
+import holdfast.cli.history.RunLookup;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.HeadingOptions;
 import holdfast.cli.options.ResultOptions;
@@ -60,7 +62,7 @@ final class ReportShowCommand implements Callable<Integer> {
     }
 
     @Parameters(paramLabel = "RUN", arity = "0..1", description = "which run (default: last)")
-    private String wanted = Archive.LAST;
+    private String wanted = RunLookup.LAST;
 
     @Option(
             names = "--format",
@@ -112,18 +114,18 @@ final class ReportShowCommand implements Callable<Integer> {
         String format = format(result, asked);
         Optional<OutputFile> file = result.file();
         try (Archive archive = Archive.existing(options, new Notices(environment, view.quiet), wanted)) {
-            Run run = archive.run(wanted);
-            Optional<Archive.Former> former = former(archive, run, format);
+            Run run = archive.runs().run(wanted);
+            Optional<RunLookup.Former> former = former(archive, run, format);
             Optional<Drift> drift = former.map(found -> Drift.between(found.run(), run, found.what()));
             if (format.equals(CONSOLE)) {
                 // A report in a file may be in no history.
-                String shown = Archive.isFile(wanted) ? Shell.word(wanted) : run.id() + options.typed();
+                String shown = RunLookup.isFile(wanted) ? Shell.word(wanted) : run.id() + options.typed();
                 new ConsoleView(screen, verbose, all, Typed.of(RunOptions.program(), "report show " + shown))
                         .show(run, drift);
                 return 0;
             }
             ReportFormat made = ReportFormat.of(format).orElseThrow();
-            String text = made.render(heading.on(archive.reported(run, drift, made)));
+            String text = made.render(heading.on(ReportData.of(archive, run, drift, made)));
             return result.put(screen, file, text) ? 0 : 1;
         }
     }
@@ -142,12 +144,12 @@ final class ReportShowCommand implements Callable<Integer> {
         return format;
     }
 
-    private Optional<Archive.Former> former(Archive archive, Run run, String format) {
+    private Optional<RunLookup.Former> former(Archive archive, Run run, String format) {
         if (since != null) {
-            return Optional.of(archive.comparedWith(since, run));
+            return Optional.of(archive.runs().comparedWith(since, run));
         }
         // A JSON report is the run, and no comparison that nobody asked for.
         boolean compares = !format.equals(CONSOLE) && !format.equals(ReportFormat.JSON.label());
-        return compares ? archive.before(run) : Optional.empty();
+        return compares ? archive.runs().before(run) : Optional.empty();
     }
 }

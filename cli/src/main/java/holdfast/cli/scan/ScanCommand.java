@@ -14,6 +14,9 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.ReportData;
+import holdfast.cli.history.RunLookup;
+import holdfast.cli.history.ShardedRun;
 import holdfast.cli.history.StoredPast;
 import holdfast.cli.notify.Notifier;
 import holdfast.cli.notify.NotifyOptions;
@@ -172,17 +175,17 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
         Optional<Shard> shard = shards.shard().map(part -> part.among(selected.size()));
         Run.Context context = shard.map(whole::of).orElse(whole);
         try (Archive archive = Archive.open(store, since.since != null || notify.asked(), notices)) {
-            List<Host> hosts = shard.map(
-                            part -> archive.begin(shards.round(part, context.series()), part, selected, loaded)
-                                    .of(part.number(), selected))
+            List<Host> hosts = shard.map(part -> archive.shards()
+                            .begin(shards.round(part, context.series()), part, selected, loaded)
+                            .of(part.number(), selected))
                     .orElse(selected);
             if (shard.isPresent() && hosts.isEmpty()) {
                 notices.accept("shard %s has no host: all went to others, and a cluster's members stay together"
                         .formatted(shard.get().label()));
             }
-            Optional<Archive.Former> earlier =
-                    Optional.ofNullable(since.since).flatMap(wanted -> archive.former(wanted, context.series()));
-            Optional<Archive.Former> former = earlier.map(found -> shard.isEmpty() ? found : found.only(hosts));
+            Optional<RunLookup.Former> earlier = Optional.ofNullable(since.since)
+                    .flatMap(wanted -> archive.runs().former(wanted, context.series()));
+            Optional<RunLookup.Former> former = earlier.map(found -> shard.isEmpty() ? found : found.only(hosts));
             if (since.since != null && former.isEmpty()) {
                 notices.trouble(
                         "there is no earlier run of the same hosts and checks: this one is the first to compare with");
@@ -194,21 +197,22 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
             Optional<Drift> compared = drift.or(() ->
                     Stream.concat(files.stream().map(RunOptions.ReportFile::format), options.printed().stream())
                                     .anyMatch(format -> format != ReportFormat.JSON)
-                            ? archive.lastOf(context.series())
+                            ? archive.runs()
+                                    .lastOf(context.series())
                                     .map(last -> shard.isEmpty() ? last : last.only(hosts))
                                     .map(last -> Drift.between(last.run(), run, last.what()))
                             : Optional.empty());
-            Archive.Kept kept;
+            ShardedRun.Kept kept;
             if (shard.isPresent()) {
-                kept = archive.keepPart(
-                        shards.round(shard.get(), context.series()), shard.get(), run, ShardOptions.checks());
+                kept = archive.shards()
+                        .keepPart(shards.round(shard.get(), context.series()), shard.get(), run, ShardOptions.checks());
             } else {
                 archive.keep(run, Optional.empty());
-                kept = new Archive.Kept(Optional.of(run), Optional.empty());
+                kept = new ShardedRun.Kept(Optional.of(run), Optional.empty());
             }
             archive.remember(visit.uses());
-            Function<ReportFormat, Reported> reported = format ->
-                    options.heading.on(archive.reported(run, format == ReportFormat.JSON ? drift : compared, format));
+            Function<ReportFormat, Reported> reported = format -> options.heading.on(
+                    ReportData.of(archive, run, format == ReportFormat.JSON ? drift : compared, format));
             if (options.printed().isPresent()) {
                 ReportFormat format = options.printed().get();
                 RunOptions.print(screen, format, reported.apply(format));
@@ -217,7 +221,7 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
             }
             // Who is told hears of the whole run, from the shard that was the last.
             boolean told = kept.whole().isEmpty()
-                    || notifier.send(archive, kept.whole().get(), earlier.map(Archive.Former::run));
+                    || notifier.send(archive, kept.whole().get(), earlier.map(RunLookup.Former::run));
             if (kept.trouble().isPresent()) {
                 notifier.failed(store, context.series(), kept.trouble().get());
             }

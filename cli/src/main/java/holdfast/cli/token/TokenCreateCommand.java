@@ -11,7 +11,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.poll.AccessPoll;
 import holdfast.text.Clean;
-import holdfast.token.TokenOperator;
+import holdfast.token.TokenCreator;
 import holdfast.token.TokenRequest;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -151,10 +151,11 @@ final class TokenCreateCommand implements Callable<Integer> {
                                 Optional.empty(),
                                 Optional.empty()),
                         grants(token, paths));
-                TokenOperator.Made made = operator.make(
-                        config -> request,
-                        of.policy().pveproxy().port(),
-                        (subject, secret) -> sink.hand(way.screen(), subject, secret));
+                TokenCreator.Made made = new TokenCreator(operator)
+                        .make(
+                                config -> request,
+                                of.policy().pveproxy().port(),
+                                (subject, secret) -> sink.hand(way.screen(), subject, secret));
                 new TokenView(way.screen()).made(made, request, sink.place(), operator.unreached());
                 return 0;
             });

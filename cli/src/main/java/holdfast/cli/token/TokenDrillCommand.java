@@ -11,8 +11,10 @@ import holdfast.node.Secret;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Reading;
 import holdfast.token.ApiCall;
+import holdfast.token.TokenCreator;
 import holdfast.token.TokenOperator;
 import holdfast.token.TokenRequest;
+import holdfast.token.TokenRevoker;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -103,11 +105,12 @@ final class TokenDrillCommand implements Callable<Integer> {
                                 Optional.empty()),
                         List.of());
                 AtomicReference<Secret> kept = new AtomicReference<>();
-                TokenOperator.Made made = operator.make(config -> request, port, (subject, secret) -> kept.set(secret));
+                TokenCreator.Made made =
+                        new TokenCreator(operator).make(config -> request, port, (subject, secret) -> kept.set(secret));
                 TokenView view = new TokenView(way.screen());
                 view.say("made %s: %s".formatted(token.id(), String.join("; ", made.verified())));
                 long start = System.nanoTime();
-                TokenOperator.Revoked revoked = operator.revoke(token, "token.drill");
+                TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(token, "token.drill");
                 Map<String, Duration> refused = refused(operator, token, made.secret(), port, start);
                 view.drilled(revoked, refused, of.members());
                 return refused.size() == of.members().size() ? 0 : 3;

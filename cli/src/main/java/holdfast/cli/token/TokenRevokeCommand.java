@@ -11,8 +11,9 @@ import holdfast.cli.console.Version;
 import holdfast.cli.options.Time;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Reading;
+import holdfast.token.AttemptsFrom;
 import holdfast.token.TokenOperator;
-import holdfast.token.TokenOperator.AttemptsFrom;
+import holdfast.token.TokenRevoker;
 import holdfast.token.TokenRow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,7 +123,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
                 return 1;
             }
             return options.operate(way, spec, "token revoke", cluster, (operator, of, known) -> {
-                TokenOperator.Revoked revoked = operator.revoke(token, "token.revoke");
+                TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(token, "token.revoke");
                 view.revoked(revoked);
                 boolean tried = watched(operator, view, revoked, row.addresses(), watch);
                 boolean all = view.unselected(cluster) && revoked.unseen().isEmpty();
@@ -135,7 +136,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
     private boolean watched(
             TokenOperator operator,
             TokenView view,
-            TokenOperator.Revoked revoked,
+            TokenRevoker.Revoked revoked,
             SortedSet<String> known,
             Duration patience)
             throws InterruptedException {
@@ -147,7 +148,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
         Set<String> told = new HashSet<>();
         do {
             Thread.sleep(environment.limits().tokenInterval().toMillis());
-            attempts = operator.attempts(revoked.since());
+            attempts = AttemptsFrom.read(operator, revoked.since());
             // Each address is told once while it is watched; the counts come at the end.
             for (String address : addresses(attempts)) {
                 if (told.add(address)) {

@@ -15,9 +15,10 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.text.Shell;
 import holdfast.token.Rotation;
-import holdfast.token.TokenOperator;
-import holdfast.token.TokenOperator.TokenException;
+import holdfast.token.TokenCreator;
+import holdfast.token.TokenException;
 import holdfast.token.TokenRequest;
+import holdfast.token.TokenRevoker;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -164,34 +165,37 @@ final class TokenRotateCommand implements Callable<Integer> {
             Optional<AccessList.TokenEntry> entry =
                     of.policy().access().list(access.names()).flatMap(list -> list.token(old.id()));
             TokenRequest[] made = new TokenRequest[1];
-            TokenOperator.Made result = operator.make(
-                    config -> {
-                        Token current = config.token(old.id())
-                                .orElseThrow(() -> TokenOperator.refused("%s is gone".formatted(old.id())));
-                        Principal next = Rotation.successor(config, current);
-                        made[0] = new TokenRequest(
-                                next,
-                                TokenOptions.allowedExpiry(
-                                        expires,
-                                        lifetime(current, of.policy().access().tokenMaxDays()),
-                                        now,
-                                        access.files().knownTokenPolicy(),
-                                        way.notices()),
-                                current.separated(),
-                                Rotation.note(
-                                        current,
-                                        entry.flatMap(AccessList.TokenEntry::owner),
-                                        entry.flatMap(AccessList.TokenEntry::purpose),
-                                        LocalDate.ofInstant(now, ZoneOffset.UTC)),
-                                config.grants().stream()
-                                        .filter(grant -> grant.subject().equals(Principal.token(old.id())))
-                                        .map(grant ->
-                                                TokenRequest.grant(grant.path(), next, grant.role(), grant.propagate()))
-                                        .toList());
-                        return made[0];
-                    },
-                    of.policy().pveproxy().port(),
-                    (subject, secret) -> sink.hand(way.screen(), subject, secret));
+            TokenCreator.Made result = new TokenCreator(operator)
+                    .make(
+                            config -> {
+                                Token current = config.token(old.id())
+                                        .orElseThrow(() -> TokenException.refused("%s is gone".formatted(old.id())));
+                                Principal next = Rotation.successor(config, current);
+                                made[0] = new TokenRequest(
+                                        next,
+                                        TokenOptions.allowedExpiry(
+                                                expires,
+                                                lifetime(
+                                                        current,
+                                                        of.policy().access().tokenMaxDays()),
+                                                now,
+                                                access.files().knownTokenPolicy(),
+                                                way.notices()),
+                                        current.separated(),
+                                        Rotation.note(
+                                                current,
+                                                entry.flatMap(AccessList.TokenEntry::owner),
+                                                entry.flatMap(AccessList.TokenEntry::purpose),
+                                                LocalDate.ofInstant(now, ZoneOffset.UTC)),
+                                        config.grants().stream()
+                                                .filter(grant -> grant.subject().equals(Principal.token(old.id())))
+                                                .map(grant -> TokenRequest.grant(
+                                                        grant.path(), next, grant.role(), grant.propagate()))
+                                                .toList());
+                                return made[0];
+                            },
+                            of.policy().pveproxy().port(),
+                            (subject, secret) -> sink.hand(way.screen(), subject, secret));
             TokenView view = new TokenView(way.screen());
             view.made(result, java.util.Objects.requireNonNull(made[0]), sink.place(), operator.unreached());
             view.next("%s works as before. When its users have the new secret, the same command again revokes it"
@@ -238,7 +242,7 @@ final class TokenRotateCommand implements Callable<Integer> {
             return 1;
         }
         return options.operate(way, spec, "token rotate", cluster, (operator, of, access) -> {
-            TokenOperator.Revoked revoked = operator.revoke(Principal.token(old.id()), "token.rotate");
+            TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(Principal.token(old.id()), "token.rotate");
             view.revoked(revoked);
             try {
                 operator.comment(

@@ -8,10 +8,11 @@ import holdfast.poll.AccessPoll;
 import holdfast.probe.Reading;
 import holdfast.report.TokenReport;
 import holdfast.text.Clean;
+import holdfast.token.AttemptsFrom;
 import holdfast.token.Diagnosis;
-import holdfast.token.TokenOperator;
-import holdfast.token.TokenOperator.AttemptsFrom;
+import holdfast.token.TokenCreator;
 import holdfast.token.TokenRequest;
+import holdfast.token.TokenRevoker;
 import holdfast.token.TokenRow;
 import java.time.Duration;
 import java.time.Instant;
@@ -147,7 +148,7 @@ final class TokenView {
     }
 
     /** A token that was made, and what was looked at. */
-    void made(TokenOperator.Made made, TokenRequest request, String place, Map<String, String> unreached) {
+    void made(TokenCreator.Made made, TokenRequest request, String place, Map<String, String> unreached) {
         say("made %s, %s, its secret %s"
                 .formatted(
                         made.token().id(),
@@ -173,7 +174,7 @@ final class TokenView {
     }
 
     /** A token that is gone. */
-    void revoked(TokenOperator.Revoked revoked) {
+    void revoked(TokenRevoker.Revoked revoked) {
         say("revoked %s in %.1f s; gone on %s"
                 .formatted(
                         revoked.token().id(),
@@ -237,7 +238,7 @@ final class TokenView {
     }
 
     /** How long a revocation takes. */
-    void drilled(TokenOperator.Revoked revoked, Map<String, Duration> refused, List<String> members) {
+    void drilled(TokenRevoker.Revoked revoked, Map<String, Duration> refused, List<String> members) {
         revoked(revoked);
         for (String member : members) {
             Duration took = refused.get(member);

@@ -1,0 +1,45 @@
+package holdfast.cli.history;
+
+import holdfast.drift.Drift;
+import holdfast.report.ReportFormat;
+import holdfast.report.Reported;
+import holdfast.result.Run;
+import holdfast.result.TrendPoint;
+import holdfast.store.StoreException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Assembles the data of a report: the run, its drift, its trend and the pages of its checks. */
+public final class ReportData {
+
+    /** How many runs a report's trend shows. */
+    private static final int TREND = 60;
+
+    private ReportData() {}
+
+    /** Everything that a report of this format says of a run; JSON has the run alone, and nothing more is read for it. */
+    public static Reported of(Archive archive, Run run, Optional<Drift> drift, ReportFormat format) {
+        return format == ReportFormat.JSON
+                ? new Reported(run, drift, List.of(), Map.of())
+                : new Reported(run, drift, trend(archive, run), CheckPages.of(run.checks()));
+    }
+
+    /** The same of a run that was never stored. */
+    public static Reported of(Run run, ReportFormat format) {
+        return new Reported(
+                run, Optional.empty(), List.of(), format == ReportFormat.JSON ? Map.of() : CheckPages.of(run.checks()));
+    }
+
+    private static List<TrendPoint> trend(Archive archive, Run run) {
+        try {
+            if (!archive.runs().isStored(run)) {
+                return List.of();
+            }
+            return archive.store().trend(run.context().series(), Optional.of(run.id()), TREND);
+        } catch (StoreException e) {
+            archive.notices().trouble("the trend could not be read: " + e.why());
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package holdfast.fix;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.node.NodeException;
+import holdfast.session.RootSession;
+import holdfast.text.Clean;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Reads the files on a node that a plan would replace. */
+final class RemoteFiles {
+
+    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final long OUTPUT_LIMIT = 24L * 1024 * 1024;
+    static final Pattern PATH = Pattern.compile("(/[A-Za-z0-9._@:+-]+)+");
+
+    private RemoteFiles() {}
+
+    /** @param digest {@link PlannedFile#ABSENT} where there is no file */
+    record Look(String real, String digest, Optional<String> text) {}
+
+    static Map<String, Look> look(RootSession session, Set<String> shown, Set<String> kept)
+            throws NodeException, PlanException {
+        NodeScript script = new NodeScript("planning");
+        shown.forEach(path -> script.call("look", path, "shown"));
+        kept.forEach(path -> script.call("look", path, "kept"));
+        RootSession.Answer answer = session.run(script.text(), LIMIT, OUTPUT_LIMIT);
+        Map<String, Look> looks = new HashMap<>();
+        for (String block : answer.output().split("(?m)^(?=@look )")) {
+            Optional<String> path = NodeScript.value(block, "look");
+            Optional<String> kind = NodeScript.value(block, "kind");
+            Optional<String> real = NodeScript.value(block, "real");
+            if (path.isEmpty() || kind.isEmpty() || real.isEmpty()) {
+                continue;
+            }
+            if (!PATH.matcher(real.get()).matches()) {
+                throw new PlanException(
+                        "%s leads to %s, which is not a path that holdfast writes to"
+                                .formatted(path.get(), Clean.line(real.get(), 200)),
+                        "look at the symbolic link");
+            }
+            switch (kind.get()) {
+                case "absent" -> looks.put(path.get(), new Look(real.get(), PlannedFile.ABSENT, Optional.empty()));
+                case "file" -> {
+                    Optional<String> content = NodeScript.value(block, "content");
+                    looks.put(
+                            path.get(),
+                            new Look(
+                                    real.get(),
+                                    NodeScript.value(block, "digest").orElse(""),
+                                    shown.contains(path.get())
+                                            ? Optional.of(decoded(path.get(), content.orElse("")))
+                                            : Optional.empty()));
+                }
+                default ->
+                    throw new PlanException(
+                            "%s is not a file that can be replaced: %s"
+                                    .formatted(path.get(), Clean.line(kind.get(), 100)),
+                            "look at it on the node");
+            }
+        }
+        return looks;
+    }
+
+    private static String decoded(String path, String base64) throws PlanException {
+        try {
+            return UTF_8.newDecoder()
+                    .decode(ByteBuffer.wrap(Base64.getDecoder().decode(base64)))
+                    .toString();
+        } catch (CharacterCodingException | IllegalArgumentException e) {
+            throw new PlanException("%s is not text in UTF-8".formatted(path), "look at it on the node");
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package holdfast.store;
+
+import holdfast.journal.JournalEnd;
+import holdfast.report.json.JsonParts;
+import holdfast.report.json.JsonReader;
+import holdfast.result.Counts;
+import holdfast.result.Run;
+import holdfast.text.Clean;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Appends entries to the chain and looks them up, within the caller's transaction. */
+final class Entries {
+
+    private static final Pattern ID = Pattern.compile("[0-9A-Za-z][0-9A-Za-z-]{0,63}");
+
+    private final Database database;
+    private final Connection connection;
+
+    Entries(Database database, Connection connection) {
+        this.database = database;
+        this.connection = connection;
+    }
+
+    Link insert(Run run, Link.Kind kind, Optional<JournalEnd> journal) throws SQLException, StoreException {
+        if (Sql.number(
+                        connection,
+                        "SELECT count(*) FROM entry WHERE run = ? AND kind IN ('run', 'operation')",
+                        run.id())
+                > 0) {
+            throw new StoreException("the run %s is in %s already", run.id(), database.where());
+        }
+        Optional<Link> last = Link.last(connection);
+        long seq = last.map(Link::seq).orElse(0L) + 1;
+        RunWriter.Written written;
+        try (RunWriter writer =
+                new RunWriter(connection, database, seq, run.context().series())) {
+            written = kind == Link.Kind.RUN ? writer.write(run) : new RunWriter.Written("", "", 0);
+        }
+        Link link = new Link(
+                        seq,
+                        kind,
+                        run.id(),
+                        run.context().series(),
+                        run.command(),
+                        run.startedAt().toEpochMilli(),
+                        JsonParts.head(run),
+                        written.roster(),
+                        written.contents(),
+                        written.findings(),
+                        journal.map(JournalEnd::digest).orElse(""),
+                        last.map(Link::digest).orElse(Link.NOTHING_BEFORE),
+                        "")
+                .sealed();
+        link.insert(connection);
+        return link;
+    }
+
+    Link append(Link.Kind kind, String run, String series, Instant at, String body)
+            throws SQLException, StoreException {
+        Optional<Link> last = Link.last(connection);
+        Link link = new Link(
+                        last.map(Link::seq).orElse(0L) + 1,
+                        kind,
+                        run,
+                        series,
+                        "",
+                        at.toEpochMilli(),
+                        body,
+                        "",
+                        "",
+                        0,
+                        "",
+                        last.map(Link::digest).orElse(Link.NOTHING_BEFORE),
+                        "")
+                .sealed();
+        link.insert(connection);
+        return link;
+    }
+
+    /** The last approval of each run. */
+    Map<String, Approval> approvals() throws SQLException, StoreException {
+        Map<String, Approval> approvals = new HashMap<>();
+        Link.each(
+                connection,
+                "WHERE kind = 'approval' ORDER BY seq",
+                List.of(),
+                link -> approvals.put(link.run(), Note.approval(link)));
+        return approvals;
+    }
+
+    StoredRun stored(Link link, Map<String, Approval> approvals) throws StoreException {
+        try {
+            return stored(link, JsonParts.run(link.body()), counts(link), approvals);
+        } catch (JsonReader.NoReport e) {
+            throw damaged(link, e);
+        }
+    }
+
+    StoredRun stored(Link link, Run head, Optional<Counts> counts, Map<String, Approval> approvals) {
+        return new StoredRun(
+                link.seq(),
+                link.run(),
+                link.command(),
+                head.startedAt().truncatedTo(ChronoUnit.MILLIS),
+                head.finishedAt().truncatedTo(ChronoUnit.MILLIS),
+                head.context().operator(),
+                head.context().controller(),
+                link.series(),
+                head.context().limit(),
+                counts,
+                link.digest(),
+                Optional.of(link.journal()).filter(digest -> !digest.isEmpty()),
+                Optional.ofNullable(approvals.get(link.run())));
+    }
+
+    Optional<Counts> counts(Link link) throws StoreException {
+        try {
+            return link.kind() == Link.Kind.RUN ? Optional.of(JsonParts.counts(link.body())) : Optional.empty();
+        } catch (JsonReader.NoReport e) {
+            throw damaged(link, e);
+        }
+    }
+
+    private StoreException damaged(Link link, JsonReader.NoReport problem) {
+        return new StoreException(
+                problem,
+                "the run %s in %s cannot be believed: %s; 'holdfast history verify' tells what else is damaged",
+                Clean.line(link.run(), 80),
+                database.where(),
+                problem.why());
+    }
+
+    Link resolved(String wanted) throws SQLException, StoreException {
+        List<Link> found = begun(wanted);
+        for (Link link : found) {
+            if (link.run().equals(wanted)) {
+                return link;
+            }
+        }
+        if (found.size() > 1) {
+            throw new StoreException(
+                    "the run '%s' is not the only one that begins so: %s%s",
+                    wanted,
+                    String.join(", ", found.stream().limit(3).map(Link::run).toList()),
+                    found.size() > 3 ? " and others" : "");
+        }
+        if (found.isEmpty()) {
+            if (pruned().contains(wanted)) {
+                throw new StoreException("the run %s was removed from %s by a pruning", wanted, database.where());
+            }
+            throw new StoreException(
+                    "there is no run '%s' in %s; 'holdfast history' lists them", wanted, database.where());
+        }
+        return found.getFirst();
+    }
+
+    List<Link> begun(String wanted) throws SQLException, StoreException {
+        checked(wanted);
+        // An id has none of the characters that mean something in a pattern.
+        return Link.select(
+                connection,
+                "WHERE kind IN ('run', 'operation') AND run LIKE ? ORDER BY seq DESC LIMIT 4",
+                List.of(wanted + "%"));
+    }
+
+    private Set<String> pruned() throws SQLException, StoreException {
+        Set<String> runs = new HashSet<>();
+        Link.each(
+                connection,
+                "WHERE kind = 'pruning'",
+                List.of(),
+                link -> Note.removed(link).forEach(one -> runs.add(one.run())));
+        return runs;
+    }
+
+    void checked(String id) throws StoreException {
+        if (!ID.matcher(id).matches()) {
+            throw new StoreException(
+                    "'%s' is not the id of a run, which looks like 20261122T045259Z-a1b2c3", Clean.line(id, 100));
+        }
+    }
+}

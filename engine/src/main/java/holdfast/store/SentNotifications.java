@@ -1,0 +1,127 @@
+package holdfast.store;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Stores what each notification channel has reported, and which process may notify it now. */
+public final class SentNotifications {
+
+    /** No condition has this name. */
+    private static final String CLAIM = "\t";
+
+    private final Transactions transactions;
+    private final Connection connection;
+
+    SentNotifications(Transactions transactions) {
+        this.transactions = transactions;
+        this.connection = transactions.connection;
+    }
+
+    /**
+     * Takes the right to tell somebody, so that two runs that end at once do not both tell the same.
+     *
+     * @param limit after which a claim that was not given back counts for nothing: its process was killed
+     * @return false where somebody else has it
+     * @throws StoreException when it cannot be written
+     */
+    public boolean claim(String series, String channel, Instant at, Duration limit) throws StoreException {
+        return transactions.writing("written", () -> {
+            List<Long> claims = new ArrayList<>();
+            Sql.query(
+                    connection,
+                    "SELECT at FROM remembered WHERE series = ? AND channel = ? AND name = ?",
+                    List.of(series, channel, CLAIM),
+                    row -> claims.add(row.getLong(1)));
+            if (claims.stream()
+                    .anyMatch(since -> at.toEpochMilli() - since < limit.toMillis()
+                            && since <= at.toEpochMilli() + limit.toMillis())) {
+                return false;
+            }
+            delete(series, channel, CLAIM);
+            Sql.update(
+                    connection,
+                    "INSERT INTO remembered (series, channel, name, digest, at) VALUES (?, ?, ?, ?, ?)",
+                    series,
+                    channel,
+                    CLAIM,
+                    "",
+                    at.toEpochMilli());
+            return true;
+        });
+    }
+
+    /**
+     * Gives the right to tell somebody back.
+     *
+     * @throws StoreException when it cannot be written
+     */
+    public void release(String series, String channel) throws StoreException {
+        transactions.writing("written", () -> {
+            delete(series, channel, CLAIM);
+            return true;
+        });
+    }
+
+    private void delete(String series, String channel, String name) throws SQLException {
+        Sql.update(
+                connection,
+                "DELETE FROM remembered WHERE series = ? AND channel = ? AND name = ?",
+                series,
+                channel,
+                name);
+    }
+
+    /**
+     * What somebody was told last: each condition's state, by its name.
+     *
+     * @param channel who
+     * @throws StoreException when it cannot be read
+     */
+    public Map<String, String> sent(String series, String channel) throws StoreException {
+        return transactions.reading("read", () -> {
+            Map<String, String> told = new LinkedHashMap<>();
+            Sql.query(
+                    connection,
+                    "SELECT name, digest FROM remembered WHERE series = ? AND channel = ? AND name <> ?",
+                    List.of(series, channel, CLAIM),
+                    row -> told.put(row.getString(1), row.getString(2)));
+            return told;
+        });
+    }
+
+    /**
+     * Remembers what somebody was told, in place of what he was told before.
+     *
+     * @throws StoreException when it cannot be written
+     */
+    public void recordSent(String series, String channel, Map<String, String> told, Instant at) throws StoreException {
+        Map<String, String> before = sent(series, channel);
+        transactions.writing("written", () -> {
+            for (String name : before.keySet()) {
+                if (!Objects.equals(before.get(name), told.get(name))) {
+                    delete(series, channel, name);
+                }
+            }
+            for (Map.Entry<String, String> one : told.entrySet()) {
+                if (!Objects.equals(before.get(one.getKey()), one.getValue())) {
+                    Sql.update(
+                            connection,
+                            "INSERT INTO remembered (series, channel, name, digest, at) VALUES (?, ?, ?, ?, ?)",
+                            series,
+                            channel,
+                            one.getKey(),
+                            one.getValue(),
+                            at.toEpochMilli());
+                }
+            }
+            return told.size();
+        });
+    }
+}

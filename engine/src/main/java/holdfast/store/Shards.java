@@ -1,0 +1,135 @@
+package holdfast.store;
+
+import holdfast.memory.KnownClusters;
+import holdfast.result.Run;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Stores the results of shards until all of a round are present, and then adds them as one run. */
+public final class Shards {
+
+    private final Transactions transactions;
+    private final Connection connection;
+    private final Entries entries;
+    private final ChainHead witness;
+
+    Shards(Transactions transactions, Entries entries, ChainHead witness) {
+        this.transactions = transactions;
+        this.connection = transactions.connection;
+        this.entries = entries;
+        this.witness = witness;
+    }
+
+    /**
+     * What the round before left of a run that it never became; empty from the second shard of a round on.
+     *
+     * @throws StoreException when it cannot be read
+     */
+    public Optional<Unfinished> unfinished(Round round, Instant now) throws StoreException {
+        return transactions.reading(
+                "read",
+                () -> Parts.division(connection, round, now).isEmpty()
+                        ? Parts.before(connection, round, now)
+                        : Optional.empty());
+    }
+
+    /**
+     * Begins a shard: tells which host belongs to which, as the first of the round said it, since later ones may know
+     * other clusters.
+     *
+     * @param made says it where nobody has yet
+     * @throws StoreException when it cannot be read or written
+     */
+    public String begin(Round round, int shard, Instant now, Function<KnownClusters, String> made)
+            throws StoreException {
+        if (round.name().isEmpty()) {
+            // What it found in an earlier night must not pass for tonight's.
+            transactions.writing("written", () -> Parts.remove(connection, round, shard));
+        }
+        List<byte[]> before = transactions.reading("read", () -> Parts.division(connection, round, now));
+        if (before.isEmpty()) {
+            KnownClusters known =
+                    transactions.reading("read", () -> new ClusterReader(connection).read(round.series()));
+            byte[] own = made.apply(known).getBytes(StandardCharsets.UTF_8);
+            before = transactions.writing("written", () -> {
+                List<byte[]> other = Parts.division(connection, round, now);
+                if (!other.isEmpty()) {
+                    return other;
+                }
+                Parts.divide(connection, round, own, now);
+                return List.of(own);
+            });
+        }
+        return new String(before.getFirst(), StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Keeps what a shard found until all of its round are there, in the place of what it found before.
+     *
+     * @return the shards that are missing
+     * @throws StoreException when it cannot be written
+     */
+    public List<Integer> addPart(Round round, int shard, Run part, Instant now) throws StoreException {
+        byte[] packed = PackedRun.pack(part);
+        return transactions.writing("written", () -> {
+            Parts.put(connection, round, shard, packed, now);
+            return missing(round, now);
+        });
+    }
+
+    private List<Integer> missing(Round round, Instant now) throws SQLException, StoreException {
+        Set<Integer> present = Parts.present(connection, round, now);
+        return IntStream.rangeClosed(1, round.shards())
+                .filter(shard -> !present.contains(shard))
+                .boxed()
+                .toList();
+    }
+
+    /**
+     * A run that was added.
+     *
+     * @param trouble why nothing vouches for it outside of the store, where that is so
+     */
+    public record Joined(Run run, Optional<StoreException> trouble) {}
+
+    /**
+     * Adds the run that the shards of a round make together, once, when all are there.
+     *
+     * @return the run; empty where one is missing, or another shard has added it
+     * @throws StoreException when it cannot be written; then the parts are kept
+     */
+    public Optional<Joined> join(Round round, Function<List<Run>, Run> merged, Instant now) throws StoreException {
+        Run[] whole = new Run[1];
+        Optional<Link> added = transactions.writing("written", () -> {
+            if (!missing(round, now).isEmpty()) {
+                return Optional.empty();
+            }
+            PackedRun packed = new PackedRun();
+            List<Run> parts = new ArrayList<>();
+            for (byte[] body : Parts.bodies(connection, round)) {
+                parts.add(packed.unpack(body));
+            }
+            whole[0] = merged.apply(parts);
+            Parts.remove(connection, round);
+            return Optional.of(entries.insert(whole[0], Link.Kind.RUN, Optional.empty()));
+        });
+        if (added.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            witness.note(added.get().seq(), added.get().digest());
+            return Optional.of(new Joined(whole[0], Optional.empty()));
+        } catch (StoreException e) {
+            // The run is stored, and whoever waits for it has to hear of it.
+            return Optional.of(new Joined(whole[0], Optional.of(e)));
+        }
+    }
+}

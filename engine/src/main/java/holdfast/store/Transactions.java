@@ -1,0 +1,72 @@
+package holdfast.store;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Runs work in transactions on the connection of a store. */
+final class Transactions {
+
+    final Database database;
+    final Connection connection;
+    private final Set<String> tables = new HashSet<>();
+
+    Transactions(Database database, Connection connection) {
+        this.database = database;
+        this.connection = connection;
+    }
+
+    /** A store that could not be brought up to date lacks tables; a scan asks for each of its nodes. */
+    boolean has(String table) throws SQLException {
+        if (!tables.contains(table) && database.hasTable(connection, table)) {
+            tables.add(table);
+        }
+        return tables.contains(table);
+    }
+
+    interface Work<T> {
+        T done() throws SQLException, StoreException;
+    }
+
+    <T> T reading(String doing, Work<T> work) throws StoreException {
+        return transaction(false, doing, work);
+    }
+
+    <T> T writing(String doing, Work<T> work) throws StoreException {
+        return transaction(true, doing, work);
+    }
+
+    private <T> T transaction(boolean write, String doing, Work<T> work) throws StoreException {
+        try {
+            if (write) {
+                database.beginWriting(connection);
+            } else {
+                database.beginReading(connection);
+            }
+            boolean done = false;
+            try {
+                T result = work.done();
+                done = true;
+                return result;
+            } finally {
+                if (!done) {
+                    undo();
+                } else {
+                    database.end(connection, write);
+                }
+            }
+        } catch (SQLException e) {
+            throw database.explained(e, doing);
+        }
+    }
+
+    /** What went wrong before is what is told. */
+    private void undo() {
+        try {
+            database.end(connection, false);
+        } catch (SQLException e) {
+            // A connection that is gone takes its transaction with it.
+        }
+    }
+}

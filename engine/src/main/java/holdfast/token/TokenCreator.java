@@ -1,0 +1,239 @@
+package holdfast.token;
+
+import holdfast.access.AccessFiles;
+import holdfast.access.Permissions;
+import holdfast.access.Principal;
+import holdfast.access.Pveum;
+import holdfast.access.UserConfig;
+import holdfast.journal.Entry;
+import holdfast.node.NodeException;
+import holdfast.node.Secret;
+import holdfast.probe.Reading;
+import holdfast.probe.Source;
+import holdfast.problem.Problems;
+import holdfast.token.TokenOperator.Fresh;
+import holdfast.token.TokenOperator.Member;
+import holdfast.yaml.Json;
+import holdfast.yaml.Value;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/** Creates a token, verifies it with API calls, and removes it again if that fails. */
+public final class TokenCreator {
+
+    private final TokenOperator operator;
+
+    public TokenCreator(TokenOperator operator) {
+        this.operator = operator;
+    }
+
+    /**
+     * A token that was made.
+     *
+     * @param secret its secret, for the sink
+     * @param verified what was looked at, a sentence each
+     */
+    public record Made(Principal token, Secret secret, List<String> verified) {
+        public Made {
+            verified = List.copyOf(verified);
+        }
+    }
+
+    /** What becomes of a secret. */
+    public interface Sink {
+        /** @throws IOException when the secret did not arrive */
+        void hand(Principal token, Secret secret) throws IOException;
+    }
+
+    /** A request that depends on how things stand. */
+    public interface Requested {
+        /** @throws TokenException when it cannot be made */
+        TokenRequest from(UserConfig config) throws TokenException;
+    }
+
+    /**
+     * Makes a token, gives it its ACLs, proves with real calls what it may and may not, and hands its secret over. If any
+     * of that fails the token is removed again.
+     *
+     * @param port the API's port
+     */
+    public Made make(Requested requested, int port, Sink sink) throws TokenException, InterruptedException {
+        Fresh fresh = operator.fresh();
+        TokenRequest request = requested.from(fresh.files().config());
+        Permissions permissions = new Permissions(fresh.files().config());
+        long now = operator.now().getEpochSecond();
+        List<String> against = new ArrayList<>(request.against(permissions, now));
+        against.addAll(request.against(fresh.files().knownTokenPolicy(), now));
+        if (!against.isEmpty()) {
+            throw TokenException.refused(String.join("; ", against));
+        }
+        Principal token = request.token();
+        Principal own = fresh.files().config().own(token);
+        String add = Pveum.add(own, request.expires(), request.separated(), request.note());
+        List<String> grants = request.separated() ? Pveum.grants(own, request.grants()) : List.of();
+        List<Entry.CommandChange> commands = new ArrayList<>();
+        // As it is recorded it prints nothing: whoever runs it again by hand has no use for the secret.
+        commands.add(new Entry.CommandChange(
+                add + " >/dev/null",
+                "make the token " + token.id(),
+                // It may have been revoked since; a run that finds it gone has nothing to do.
+                "! %s || %s".formatted(Pveum.there(own), Pveum.remove(own)),
+                List.of()));
+        grants.forEach(grant -> commands.add(new Entry.CommandChange(grant, "give it its rights", "", List.of())));
+        operator.record("token.create", fresh.executor(), commands);
+        Secret secret = null;
+        List<String> withdrawals = new ArrayList<>();
+        try {
+            secret = secret(TokenOperator.run(fresh.executor(), add), token);
+            for (int i = 0; i < grants.size(); i++) {
+                UserConfig.Grant grant = request.grants().get(i);
+                withdrawals.add(0, Pveum.withdraw(grant.path(), own, grant.role()));
+                TokenOperator.run(fresh.executor(), grants.get(i));
+            }
+            List<String> verified = proved(fresh, token, secret, request, port);
+            sink.hand(token, secret);
+            operator.finished(Entry.State.APPLIED, "made " + token.id());
+            return new Made(token, secret, verified);
+        } catch (TokenException | NodeException e) {
+            String why = e instanceof TokenException known ? known.why() : ((NodeException) e).why();
+            throw removedAgain(fresh.executor(), own, withdrawals, secret != null, why);
+        } catch (IOException e) {
+            throw removedAgain(
+                    fresh.executor(), own, withdrawals, true, "the secret could not be handed over: " + e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw removedAgain(fresh.executor(), own, withdrawals, secret != null, "interrupted");
+        }
+    }
+
+    private TokenException removedAgain(
+            Member executor, Principal token, List<String> withdrawals, boolean made, String why) {
+        // A token whose secret nobody has must not stay behind, also when somebody does not want to wait any more.
+        boolean interrupted = Thread.interrupted();
+        try {
+            for (String withdrawal : withdrawals) {
+                try {
+                    TokenOperator.run(executor, withdrawal);
+                } catch (TokenException | NodeException e) {
+                    // It may not have been given; and without its token the entry counts for nothing.
+                }
+            }
+            try {
+                // When the command's answer was lost the token may be there all the same.
+                boolean there = made
+                        || holds(
+                                executor,
+                                config -> config.tokens().keySet().stream()
+                                        .anyMatch(id ->
+                                                config.own(Principal.token(id)).equals(token)));
+                if (there) {
+                    TokenOperator.run(executor, Pveum.remove(token));
+                }
+                operator.finished(Entry.State.ROLLED_BACK, why);
+                return new TokenException(false, "%s; the token %s is not there".formatted(why, token.id()));
+            } catch (TokenException | NodeException e) {
+                operator.finished(Entry.State.UNCONFIRMED, why);
+                return new TokenException(
+                        true,
+                        "%s; and the token %s may still be there: look, and if so: %s"
+                                .formatted(why, token.id(), Pveum.remove(token)));
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private boolean holds(Member member, Predicate<UserConfig> what) throws NodeException, TokenException {
+        Source source = member.session().read(AccessFiles.PROBE.commands().toList());
+        return switch (AccessFiles.PROBE.read(source)) {
+            case Reading.Known<AccessFiles>(var files) -> what.test(files.config());
+            // A file system that hangs says nothing of what is in it.
+            case Reading.Unknown<AccessFiles>(var why) -> throw new TokenException(true, why);
+        };
+    }
+
+    /** pveum may print warnings before the JSON. */
+    private static Secret secret(String output, Principal token) throws TokenException {
+        for (String line : output.split("\n", -1)) {
+            if (line.startsWith("{")
+                    && Json.read("pveum", line, new Problems()).orElse(null) instanceof Value.Mapping object
+                    && object.get("value").orElse(null) instanceof Value.Scalar value
+                    && ApiCall.isSecret(value.text())) {
+                return Secret.of(value.text().toCharArray());
+            }
+        }
+        throw new TokenException(true, "pveum did not tell the secret of %s".formatted(token.id()));
+    }
+
+    /** The call that must be allowed, and one that must be refused, on every member that was reached. */
+    private List<String> proved(Fresh fresh, Principal token, Secret secret, TokenRequest request, int port)
+            throws TokenException, NodeException, InterruptedException {
+        Member executor = fresh.executor();
+        Source source = executor.session().read(AccessFiles.PROBE.commands().toList());
+        if (!(AccessFiles.PROBE.read(source) instanceof Reading.Known<AccessFiles>(var files))) {
+            throw new TokenException(true, "the new token could not be read back on " + executor.name());
+        }
+        Permissions permissions = new Permissions(files.config());
+        if (files.config().token(token.id()).isEmpty()) {
+            throw new TokenException(true, "the new token is not in user.cfg on " + executor.name());
+        }
+        for (UserConfig.Grant grant : request.separated() ? request.grants() : List.<UserConfig.Grant>of()) {
+            if (files.config().grants().stream()
+                    .noneMatch(one -> one.path().equals(grant.path())
+                            && one.subject().equals(token)
+                            && one.role().equals(grant.role())
+                            && one.propagate() == grant.propagate())) {
+                throw new TokenException(true, "%s was not given to it".formatted(grant.words()));
+            }
+        }
+        Principal own = files.config().own(token);
+        List<String> verified = new ArrayList<>();
+        verified.add("200 for %s, asked of %s"
+                .formatted(ApiCall.VERSION.path(), expect(executor, own, secret, ApiCall.VERSION, port, 200)));
+        Optional<ApiCall> forbidden = ApiCall.forbidden(permissions, token, fresh.nodeName());
+        if (forbidden.isPresent()) {
+            expect(executor, own, secret, forbidden.get(), port, 403);
+            verified.add("403 for " + forbidden.get().why());
+        } else {
+            Secret wrong = Secret.of(UUID.randomUUID().toString().toCharArray());
+            expect(executor, own, wrong, ApiCall.VERSION, port, 401);
+            verified.add("401 with a wrong secret: it lacks nothing that it could be refused");
+        }
+        return verified;
+    }
+
+    /**
+     * The members that answered so. Another answer of any of them is an error; so is none of the one that the token was
+     * made on, while the API of another may be down for reasons of its own.
+     */
+    private String expect(Member executor, Principal token, Secret secret, ApiCall call, int port, int code)
+            throws TokenException, InterruptedException {
+        List<String> wrong = new ArrayList<>();
+        List<String> right = new ArrayList<>();
+        List<String> mute = new ArrayList<>();
+        operator.call(token, secret, call, port).forEach((node, reading) -> {
+            switch (reading) {
+                case Reading.Unknown<ApiCall.Status>(var why) ->
+                    (node.equals(executor.name()) ? wrong : mute).add(node + ": " + why);
+                case Reading.Known<ApiCall.Status>(var status) -> {
+                    if (status.code() == code) {
+                        right.add(node);
+                    } else {
+                        wrong.add("%s answered %s".formatted(node, status));
+                    }
+                }
+            }
+        });
+        if (!wrong.isEmpty()) {
+            throw new TokenException(
+                    true, "%s should be answered with %d: %s".formatted(call.path(), code, String.join("; ", wrong)));
+        }
+        return String.join(", ", right) + (mute.isEmpty() ? "" : "; not told by " + String.join("; ", mute));
+    }
+}
