@@ -224,6 +224,11 @@ public final class AddressSet {
         return from % 2 == 1;
     }
 
+    /** Whether it holds more than half of all addresses of its family. */
+    boolean isMajority() {
+        return share(Cidr.enclosing(ipv6 ? "::/0" : "0.0.0.0/0").orElseThrow()) > 0.5;
+    }
+
     /** How much of a network is in it, from 0 to 1. */
     public double share(Cidr network) {
         AddressSet there = and(of(ipv6, List.of(network)));

@@ -48,12 +48,17 @@ public final class KernelRules {
                 || GLOBAL_IPV6.matcher(addresses).find();
     }
 
-    /**
-     * The table {@code filter} of iptables or ip6tables, whichever of its two back ends has one; empty where there is none.
-     */
-    public Reading<String> filterTable(boolean ipv6) {
+    /** The chains of pve-firewall, from whichever of the two iptables back ends has a table {@code filter}. */
+    public Reading<ProxmoxChains> iptablesChains(boolean ipv6) {
         String tool = ipv6 ? "ip6tables" : "iptables";
-        return filterTable(tool).then(table -> table.isEmpty() ? filterTable(tool + "-nft") : Reading.known(table));
+        return filterTable(tool)
+                .then(table -> table.isEmpty() ? filterTable(tool + "-nft") : Reading.known(table))
+                .then(table -> Reading.known(ProxmoxChains.ofIptables(table, ipv6)));
+    }
+
+    /** The chains of proxmox-firewall. */
+    public Reading<ProxmoxChains> nftablesChains() {
+        return sections.text("nft").then(json -> Reading.known(ProxmoxChains.ofNftables(json)));
     }
 
     private Reading<String> filterTable(String section) {

@@ -11,6 +11,7 @@ import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallEdit.SetOption;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.Surroundings.Listener;
+import holdfast.netfilter.ProxmoxChains;
 import holdfast.policy.InputPolicy;
 import holdfast.policy.Policy;
 import holdfast.probe.Reading;
@@ -229,7 +230,7 @@ final class EnableFirewall {
                     "the files say what the policy wants and the services run, yet the kernel does something else",
                     "journalctl -u pve-firewall -n 50 says what keeps the rules from being loaded");
         }
-        boolean hooked = facts.ipv4() instanceof Reading.Known<Kernel>(var kernel) && kernel.hooked();
+        boolean hooked = facts.ipv4() instanceof Reading.Known<ProxmoxChains>(var kernel) && kernel.hooked();
         if (!nftables && !hooked && !traffic.settings().isEmpty()) {
             // First, so that it is undone last: the daemon has to have stopped by then.
             changes.addFirst(KernelSettings.restored(
@@ -299,19 +300,19 @@ final class EnableFirewall {
     /** A rule of somebody else in INPUT that lets all in makes Proxmox's chains, which come behind it, worthless. */
     private void refuseBypass() throws Refusal {
         if (nftables) {
-            if (facts.nftables() instanceof Reading.Known<NftTable>(var table)) {
+            if (facts.nftables() instanceof Reading.Known<ProxmoxChains>(var table)) {
                 refuseOpen(table.open());
             }
             return;
         }
-        List<Reading<Kernel>> families =
+        List<Reading<ProxmoxChains>> families =
                 Stream.concat(Stream.of(facts.ipv4()), facts.ipv6().stream()).toList();
-        for (Reading<Kernel> reading : families) {
+        for (Reading<ProxmoxChains> reading : families) {
             switch (reading) {
-                case Reading.Unknown<Kernel>(var why) ->
+                case Reading.Unknown<ProxmoxChains>(var why) ->
                     throw new Refusal(
                             "the rules in the kernel could not be read: " + why, "iptables-save says what is wrong");
-                case Reading.Known<Kernel>(var kernel) -> {
+                case Reading.Known<ProxmoxChains>(var kernel) -> {
                     if (kernel.bypass().isPresent()) {
                         throw new Refusal(
                                 "a rule that is not Proxmox's lets everything in before its own are asked: "
@@ -379,11 +380,12 @@ final class EnableFirewall {
 
     private boolean loaded() {
         if (nftables) {
-            return facts.nftables() instanceof Reading.Known<NftTable>(var table) && table.hooked();
+            return facts.nftables() instanceof Reading.Known<ProxmoxChains>(var table) && table.hooked();
         }
         return Stream.concat(Stream.of(facts.ipv4()), facts.ipv6().stream())
-                .allMatch(reading ->
-                        reading instanceof Reading.Known<Kernel>(var kernel) && kernel.hooked() && kernel.hostChain());
+                .allMatch(reading -> reading instanceof Reading.Known<ProxmoxChains>(var kernel)
+                        && kernel.hooked()
+                        && kernel.hostChain());
     }
 
     /** The service runs without having loaded its rules. Stopping it takes them out again. */

@@ -9,6 +9,7 @@ import holdfast.check.CheckInfo;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.netfilter.KernelRules;
+import holdfast.netfilter.ProxmoxChains;
 import holdfast.policy.InputPolicy;
 import holdfast.policy.Policy;
 import holdfast.probe.Perl;
@@ -63,10 +64,10 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             Optional<String> hostText,
             String pveFirewall,
             String proxmoxFirewall,
-            Reading<Kernel> ipv4,
-            Optional<Reading<Kernel>> ipv6,
+            Reading<ProxmoxChains> ipv4,
+            Optional<Reading<ProxmoxChains>> ipv6,
             boolean otherBackEnd,
-            Reading<NftTable> nftables,
+            Reading<ProxmoxChains> nftables,
             Instant now,
             Reading<Surroundings> around,
             Reading<Traffic> traffic,
@@ -174,13 +175,13 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 file(sections, "host.fw"),
                 read.active("pve-firewall.service"),
                 read.active("proxmox-firewall.service"),
-                Kernel.read(rules.filterTable(false)),
-                rules.speaksIpv6() ? Optional.of(Kernel.read(rules.filterTable(true))) : Optional.empty(),
+                rules.iptablesChains(false),
+                rules.speaksIpv6() ? Optional.of(rules.iptablesChains(true)) : Optional.empty(),
                 sections.section("back-end")
                         .orElseThrow(
                                 () -> new IllegalArgumentException("the answers about the firewall are not complete"))
                         .ok(),
-                nftables(sections),
+                nftables(sections, rules),
                 Instant.ofEpochSecond(sections.section("now")
                         .map(section -> Long.parseLong(section.text().strip()))
                         .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"))),
@@ -196,13 +197,13 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         };
     }
 
-    private static Reading<NftTable> nftables(Sections sections) {
+    private static Reading<ProxmoxChains> nftables(Sections sections, KernelRules rules) {
         return sections.section("nft")
                 .map(section -> section.ok()
-                        ? Reading.known(NftTable.parse(section.text()))
+                        ? rules.nftablesChains()
                         : section.text().contains("No such file or directory")
-                                ? Reading.known(new NftTable(false, Optional.empty()))
-                                : Reading.<NftTable>unknown(
+                                ? Reading.known(ProxmoxChains.NONE)
+                                : Reading.<ProxmoxChains>unknown(
                                         "nft: %s",
                                         section.text().lines().findFirst().orElse("no output")))
                 .orElse(Reading.unknown("nft is not installed"));
@@ -282,9 +283,9 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 return Optional.of(stopped("proxmox-firewall", facts.proxmoxFirewall(), evidence));
             }
             return switch (facts.nftables()) {
-                case Reading.Unknown<NftTable>(var why) ->
+                case Reading.Unknown<ProxmoxChains>(var why) ->
                     Optional.of(unknown("the nftables rules could not be read: %s", why));
-                case Reading.Known<NftTable>(var table) ->
+                case Reading.Known<ProxmoxChains>(var table) ->
                     table.hooked()
                             ? table.open().map(rule -> open("nftables", rule, evidence))
                             : Optional.of(fail("switched on, but the kernel has no table inet proxmox-firewall")
@@ -307,11 +308,11 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 .evidence(evidence);
     }
 
-    private static Optional<Verdict> family(String family, Reading<Kernel> reading, List<String> evidence) {
+    private static Optional<Verdict> family(String family, Reading<ProxmoxChains> reading, List<String> evidence) {
         return switch (reading) {
-            case Reading.Unknown<Kernel>(var why) ->
+            case Reading.Unknown<ProxmoxChains>(var why) ->
                 Optional.of(unknown("the %s rules could not be read: %s", family, why));
-            case Reading.Known<Kernel>(var kernel) -> {
+            case Reading.Known<ProxmoxChains>(var kernel) -> {
                 if (kernel.hooked() && kernel.bypass().isPresent()) {
                     yield Optional.of(fail(
                                     "a rule before Proxmox's own lets everybody in (%s): %s",
@@ -346,9 +347,9 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     private static Optional<Verdict> inputPolicy(Facts facts, Policy policy, List<String> evidence) {
         InputPolicy inForce = facts.configured();
         if (!facts.usesNftables()) {
-            for (Reading<Kernel> reading : Stream.concat(Stream.of(facts.ipv4()), facts.ipv6().stream())
+            for (Reading<ProxmoxChains> reading : Stream.concat(Stream.of(facts.ipv4()), facts.ipv6().stream())
                     .toList()) {
-                if (!(reading instanceof Reading.Known<Kernel>(var kernel))
+                if (!(reading instanceof Reading.Known<ProxmoxChains>(var kernel))
                         || kernel.policy().isEmpty()) {
                     return Optional.of(
                             unknown(
@@ -388,10 +389,10 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 + (file.ignored().isEmpty() ? "" : "; ignored " + String.join("; ", file.ignored()));
     }
 
-    private static String words(Reading<Kernel> reading) {
+    private static String words(Reading<ProxmoxChains> reading) {
         return switch (reading) {
-            case Reading.Unknown<Kernel>(var why) -> why;
-            case Reading.Known<Kernel>(var kernel) ->
+            case Reading.Unknown<ProxmoxChains>(var why) -> why;
+            case Reading.Known<ProxmoxChains>(var kernel) ->
                 "INPUT leads to PVEFW-INPUT: %s, on to PVEFW-HOST-IN: %s, then %s"
                         .formatted(
                                 kernel.hooked() ? "yes" : "no",

@@ -51,6 +51,7 @@ final class EnabledTest {
     private String ipv4 = table("iptables", RULES);
     private String ipv6 = table("ip6tables", RULES);
     private String nft = section("nft", "Error: No such file or directory", 1);
+    private String nftRules = "";
     private String backEnd = section("back-end", "", 0);
 
     private String addresses = "2: vmbr0    inet6 2001:db8::11/64 scope global \\       valid_lft forever";
@@ -104,7 +105,12 @@ final class EnabledTest {
                                                         .formatted(pveFirewall, unitFile, proxmoxFirewall)))
                         .answers(
                                 "firewall.rules",
-                                ipv4 + ipv6 + section("addresses", addresses) + around + section("finished", "")));
+                                ipv4
+                                        + ipv6
+                                        + nftRules
+                                        + section("addresses", addresses)
+                                        + around
+                                        + section("finished", "")));
     }
 
     private void cluster(String options) {
@@ -262,6 +268,9 @@ final class EnabledTest {
                 "-A INPUT -p tcp -m multiport --dports 80,20:25 -m comment --comment \"for -s me\" -j ACCEPT",
                 "-A INPUT -m conntrack --ctstate NEW,ESTABLISHED -j ACCEPT",
                 "-A INPUT -s 0.0.0.0/0 -j ACCEPT",
+                "-A INPUT -s 192.0.2.0/24 -j ACCEPT\n-A INPUT -s 0.0.0.0/0 -j ACCEPT",
+                "-A INPUT -p udp -j ACCEPT",
+                "-A INPUT -p tcp -m tcp --dport 22 --tcp-flags FIN,SYN,RST,ACK SYN -j ACCEPT",
                 "-A INPUT ! -s 192.0.2.0/24 -p tcp -j ACCEPT",
                 "-A INPUT -j custom\n-A custom -s 192.0.2.1/32 -j DROP\n-A custom -p tcp -m tcp --dport 22 -j ACCEPT",
             })
@@ -324,47 +333,54 @@ final class EnabledTest {
 
     // ------------------------------------------------------------------ nftables
 
+    /** Loads the table of proxmox-firewall with these rules, each a chain's name and its expressions in JSON. */
+    private void loadNftables(String... rules) {
+        String table = "\"family\": \"inet\", \"table\": \"proxmox-firewall\"";
+        StringBuilder json = new StringBuilder(
+                "{\"nftables\": [{\"chain\": {%s, \"name\": \"input\", \"hook\": \"input\"}}".formatted(table));
+        for (String rule : rules) {
+            String[] parts = rule.replace('\'', '"').split(" ", 2);
+            json.append(", {\"rule\": {%s, \"chain\": \"%s\", \"expr\": [%s]}}".formatted(table, parts[0], parts[1]));
+        }
+        nft = section("nft", "table inet proxmox-firewall {\n}");
+        nftRules = section("nft", json + "]}");
+    }
+
+    @Test
+    void loadedTableWithUnreadableRulesIsUnknown() {
+        host("nftables: 1");
+        loadNftables();
+        nftRules = section("nft", "there are more rules than can be looked at", 1);
+        node().cannotTell("the nftables rules could not be read");
+        nftRules = "";
+        node().cannotTell("the nftables rules could not be read");
+    }
+
     @Test
     void theOtherBackEndIsJudgedByItsOwnTable() {
         host("nftables: 1");
         ipv4 = table("iptables", "");
-        nft = section(
-                "nft",
-                "table inet proxmox-firewall {\n\tchain input {\n\t\ttype filter hook input priority filter; policy accept;\n\t}\n}");
+        loadNftables();
         node().passes("nftables rules loaded").neverPassesUnread();
     }
 
     @Test
     void aRuleOfTheOtherBackEndThatLetsEverybodyInFails() {
         host("nftables: 1");
-        nft = section("nft", """
-                table inet proxmox-firewall {
-                	chain input {
-                		type filter hook input priority filter; policy accept;
-                		jump host-in
-                		jump cluster-in
-                	}
-
-                	chain accept-management {
-                		accept
-                	}
-
-                	chain host-in {
-                		ip saddr 192.0.2.0/24 accept
-                	}
-
-                	chain cluster-in {
-                		jump group-all-in
-                		drop
-                	}
-
-                	chain group-all-in {
-                		meta l4proto { tcp, udp } accept
-                	}
-                }""");
+        String protocols = "{'meta': {'key': 'l4proto'}}, 'right': {'set': ['tcp', 'udp']}";
+        loadNftables(
+                "input {'jump': {'target': 'host-in'}}",
+                "input {'jump': {'target': 'cluster-in'}}",
+                "accept-management {'accept': null}",
+                "host-in {'match': {'op': '==', 'left': {'payload': {'protocol': 'ip', 'field': 'saddr'}}, 'right': {'prefix': {'addr': '192.0.2.0', 'len': 24}}}}, {'accept': null}",
+                "cluster-in {'jump': {'target': 'group-all-in'}}",
+                "cluster-in {'drop': null}",
+                "group-all-in {'match': {'op': '==', 'left': %s}}, {'accept': null}".formatted(protocols));
         node().fails(
                         "a rule of the firewall lets everybody in to every port (nftables): meta l4proto { tcp, udp } accept");
-        nft = nft.replace("meta l4proto { tcp, udp }", "tcp dport 22");
+        nftRules = nftRules.replace(
+                protocols.replace('\'', '"'),
+                "{\"payload\": {\"protocol\": \"tcp\", \"field\": \"dport\"}}, \"right\": 22");
         node().passes();
     }
 
