@@ -4,6 +4,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.lab.embedded.PracticeCluster;
+import holdfast.process.Subprocess;
 import holdfast.store.Store;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,9 +12,10 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Fills the launcher's cache: what is the same with each start, and the classes of a {@link Rehearsal} on practice nodes. The
@@ -42,10 +44,12 @@ public final class RehearsalNodes {
             command.add(cluster.inventory().toString());
             command.add(cluster.sshConfig().toString());
             command.add(history.toString());
-            Process rehearsal = new ProcessBuilder(command).inheritIO().start();
-            // It takes seconds; nobody would notice one that hangs in the background.
-            code = rehearsal.waitFor(10, TimeUnit.MINUTES) ? rehearsal.exitValue() : 1;
-            rehearsal.destroyForcibly();
+            try (Subprocess rehearsal = Subprocess.start(new ProcessBuilder(command).inheritIO())) {
+                // It takes seconds; nobody would notice one that hangs in the background.
+                code = rehearsal.waitFor(Duration.ofMinutes(10));
+            } catch (TimeoutException e) {
+                code = 1;
+            }
         }
         Files.deleteIfExists(history);
         System.exit(code);

@@ -1,6 +1,7 @@
 package holdfast.ansible;
 
 import holdfast.node.Secret;
+import holdfast.process.Subprocess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package holdfast.inventory;
 
-import holdfast.ansible.Subprocess;
 import holdfast.problem.Problems;
 import holdfast.problem.Where;
+import holdfast.process.Subprocess;
 import holdfast.text.Clean;
 import holdfast.yaml.Json;
 import holdfast.yaml.TextFile;

@@ -3,16 +3,15 @@ package holdfast.cli.backup;
 import holdfast.backup.ConfigCopy;
 import holdfast.backup.CopyReader;
 import holdfast.backup.NoCopyException;
+import holdfast.process.Subprocess;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Opens a copy by the program that it was encrypted with: its content comes by a pipe, and never lies on the disk. */
@@ -67,21 +66,19 @@ final class Unsealed {
     }
 
     private static ConfigCopy by(List<String> command) throws Locked, NoCopyException, IOException {
-        Process process;
+        Subprocess process;
         try {
             // It may ask for a passphrase on the terminal itself.
-            process = new ProcessBuilder(command)
-                    .redirectInput(ProcessBuilder.Redirect.INHERIT)
-                    .start();
+            process = Subprocess.start(new ProcessBuilder(command).redirectInput(ProcessBuilder.Redirect.INHERIT));
         } catch (IOException e) {
             throw new Locked("it is encrypted, and %s is not installed here".formatted(command.getFirst()));
         }
-        try (InputStream complaints = process.getErrorStream()) {
-            CompletableFuture<List<String>> said = CompletableFuture.supplyAsync(() -> lines(complaints));
+        try (process) {
+            Subprocess.Capture errors = process.captureErrors();
             Optional<ConfigCopy> copy = Optional.empty();
             Optional<NoCopyException> none = Optional.empty();
             // Closed before the end is waited for: a program whose output nobody reads has none.
-            try (BufferedInputStream content = new BufferedInputStream(process.getInputStream())) {
+            try (BufferedInputStream content = new BufferedInputStream(process.stdout())) {
                 content.mark(1);
                 if (content.read() >= 0) {
                     content.reset();
@@ -91,7 +88,11 @@ final class Unsealed {
                 none = Optional.of(e);
             }
             boolean ended = process.waitFor() == 0;
-            String why = said.join().stream().findFirst().orElse("it does not say why");
+            String why = errors.text()
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .findFirst()
+                    .orElse("it does not say why");
             if (none.isPresent()) {
                 throw none.get();
             }
@@ -101,19 +102,6 @@ final class Unsealed {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new Locked("interrupted");
-        } finally {
-            process.destroy();
-        }
-    }
-
-    private static List<String> lines(InputStream complaints) {
-        try {
-            return new ArrayList<>(new String(complaints.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.isBlank())
-                    .toList());
-        } catch (IOException e) {
-            return List.of();
         }
     }
 }

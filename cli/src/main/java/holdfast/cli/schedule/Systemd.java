@@ -2,6 +2,7 @@ package holdfast.cli.schedule;
 
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
+import holdfast.process.Subprocess;
 import holdfast.schedule.Schedule;
 import holdfast.text.Clean;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,7 +29,6 @@ import java.util.stream.Stream;
 record Systemd(boolean user, Path units) {
 
     private static final Duration DEADLINE = Duration.ofSeconds(60);
-    private static final int LIMIT = 64 * 1024;
 
     /**
      * The system's, or the user's own; tests set the properties {@code holdfast.units} and {@code holdfast.systemctl}.
@@ -92,28 +92,16 @@ record Systemd(boolean user, Path units) {
      */
     static Ran run(List<String> command, Duration deadline) {
         String shown = String.join(" ", command);
-        try {
-            Path said = Files.createTempFile("holdfast-", ".said");
-            try {
-                ProcessBuilder builder = new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectOutput(said.toFile());
-                builder.environment().put("LC_ALL", "C");
-                Process process = builder.start();
-                try {
-                    if (!process.waitFor(deadline.toMillis(), TimeUnit.MILLISECONDS)) {
-                        throw new UsageError("'%s' did not answer within %d s: is this machine's systemd well?"
-                                .formatted(shown, deadline.toSeconds()));
-                    }
-                } finally {
-                    process.destroyForcibly();
-                }
-                byte[] bytes = Files.newInputStream(said).readNBytes(LIMIT);
-                return new Ran(process.exitValue(), new String(bytes, java.nio.charset.StandardCharsets.UTF_8));
-            } finally {
-                Files.deleteIfExists(said);
-            }
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectInput(Path.of("/dev/null").toFile());
+        builder.environment().put("LC_ALL", "C");
+        try (Subprocess process = Subprocess.start(builder)) {
+            Subprocess.Capture output = process.captureOutput();
+            return new Ran(process.waitFor(deadline), output.text());
+        } catch (TimeoutException e) {
+            throw new UsageError("'%s' did not answer within %d s: is this machine's systemd well?"
+                    .formatted(shown, deadline.toSeconds()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new UsageError("interrupted while '%s' ran".formatted(shown));

@@ -4,6 +4,7 @@ import holdfast.access.Principal;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.node.Secret;
+import holdfast.process.Subprocess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -15,8 +16,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -102,23 +104,17 @@ final class SecretSink {
         builder.environment().put("HOLDFAST_TOKEN", token.id());
         // What it prints is for a person; standard output is holdfast's own.
         builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(ProcessBuilder.Redirect.INHERIT);
-        Process process = builder.start();
-        try {
-            try (OutputStream in = process.getOutputStream()) {
-                in.write((secret.reveal() + "\n").getBytes(StandardCharsets.UTF_8));
+        try (Subprocess process = Subprocess.start(builder)) {
+            process.write(secret.reveal() + "\n");
+            int status = process.waitFor(Duration.ofSeconds(PATIENCE_SECONDS));
+            if (status != 0) {
+                throw new IOException("the command ended with %d".formatted(status));
             }
-            if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException("the command did not end within %d s".formatted(PATIENCE_SECONDS));
-            }
-            if (process.exitValue() != 0) {
-                throw new IOException("the command ended with %d".formatted(process.exitValue()));
-            }
+        } catch (TimeoutException e) {
+            throw new IOException("the command did not end within %d s".formatted(PATIENCE_SECONDS), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
-        } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
         }
     }
 }

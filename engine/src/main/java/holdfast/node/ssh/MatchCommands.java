@@ -1,5 +1,6 @@
 package holdfast.node.ssh;
 
+import holdfast.process.Subprocess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -62,25 +63,17 @@ final class MatchCommands {
         if (!Files.isExecutable(Path.of(shell))) {
             throw line.mistake("exec needs the shell %s, which cannot be run: set SHELL".formatted(shell));
         }
-        Process process = null;
-        try {
-            process = new ProcessBuilder(shell, "-c", command)
-                    .redirectInput(new File("/dev/null"))
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            if (!process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw line.mistake("exec did not finish within %s: run its command by hand, or end it with timeout(1)"
-                        .formatted(SshConnector.seconds(limit)));
-            }
-            return process.exitValue() == 0;
+        ProcessBuilder program = new ProcessBuilder(shell, "-c", command)
+                .redirectInput(new File("/dev/null"))
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        try (Subprocess process = Subprocess.start(program)) {
+            return process.waitFor(limit) == 0;
+        } catch (TimeoutException e) {
+            throw line.mistake("exec did not finish within %s: run its command by hand, or end it with timeout(1)"
+                    .formatted(SshConnector.seconds(limit)));
         } catch (IOException e) {
             throw line.mistake("exec cannot be run: " + e.getMessage());
-        } finally {
-            if (process != null && process.isAlive()) {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
-            }
         }
     }
 }
