@@ -23,6 +23,7 @@ import holdfast.cli.schedule.ScheduleCommand;
 import holdfast.cli.token.TokenCommand;
 import holdfast.problem.ProblemsException;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -201,8 +202,8 @@ public final class Main implements Runnable {
         PrintStream err = terminal.err();
         if (problem instanceof ProblemsException problems) {
             problems.problems().forEach(one -> err.println(Clean.line(one.toString(), 1000)));
-            err.println("holdfast: %d %s; nothing was contacted"
-                    .formatted(problems.problems().size(), problems.problems().size() == 1 ? "mistake" : "mistakes"));
+            err.println("holdfast: %s; nothing was contacted"
+                    .formatted(Plural.count(problems.problems().size(), "mistake")));
             return ExitCode.USAGE;
         }
         if (problem instanceof UsageError usage) {

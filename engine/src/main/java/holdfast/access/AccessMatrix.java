@@ -7,6 +7,7 @@ import holdfast.access.UserConfig.Role;
 import holdfast.access.UserConfig.Token;
 import holdfast.access.UserConfig.User;
 import holdfast.probe.Reading;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -98,7 +99,7 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
             if (lines.isEmpty()) {
                 words.append("root@pam has it by itself");
             } else {
-                words.append(lines.size() == 1 ? "acl line " : "acl lines ");
+                words.append(Plural.of(lines.size(), "acl line ", "acl lines "));
                 words.append(String.join(
                         ", ", lines.stream().limit(5).map(String::valueOf).toList()));
                 words.append(lines.size() > 5 ? ", …" : "");

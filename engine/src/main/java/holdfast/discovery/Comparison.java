@@ -1,6 +1,7 @@
 package holdfast.discovery;
 
 import holdfast.text.Cidr;
+import holdfast.text.Plural;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -468,10 +469,7 @@ public record Comparison(
                     .filter(member -> !member.equals(host) && !inside(member).lists(inside.node()))
                     .map(Candidate::name)
                     .toList();
-            return names.size() == 1
-                    ? names.get(0) + " does"
-                    : String.join(", ", names.subList(0, Math.min(4, names.size())))
-                            + (names.size() > 4 ? " and %d more".formatted(names.size() - 4) : "") + " do";
+            return names.size() == 1 ? names.get(0) + " does" : Plural.list(names, 4) + " do";
         }
 
         /** Two clusters of one name are told apart by their CA. */

@@ -3,6 +3,7 @@ package holdfast.discovery;
 import holdfast.node.HostKey;
 import holdfast.node.HostKeyScanner;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -137,12 +138,8 @@ public record Discovered(Roster roster, String address, String user, List<Member
         comment(
                 text,
                 "",
-                "%s as %s knows it: %d %s."
-                        .formatted(
-                                capital(title()),
-                                roster.self(),
-                                members.size(),
-                                members.size() == 1 ? "member" : "members"));
+                "%s as %s knows it: %s."
+                        .formatted(capital(title()), roster.self(), Plural.count(members.size(), "member")));
         comment(
                 text,
                 "",

@@ -7,6 +7,7 @@ import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -357,7 +358,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                     cluster,
                     failing == 0
                             ? "nothing fails on it"
-                            : "%d of its checks %s".formatted(failing, failing == 1 ? "fails" : "fail")));
+                            : "%d of its checks %s".formatted(failing, Plural.of(failing, "fails", "fail"))));
         }
 
         private void disappeared(String name, boolean cluster) {
@@ -407,7 +408,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                                 names(added),
                                 failing == 0
                                         ? ""
-                                        : ", of which %d %s".formatted(failing, failing == 1 ? "fails" : "fail")));
+                                        : ", of which %d %s".formatted(failing, Plural.of(failing, "fails", "fail"))));
             }
             Set<String> left = new TreeSet<>(before.checks());
             left.removeAll(new LinkedHashSet<>(after.checks()));

@@ -8,6 +8,7 @@ import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.run.Alias;
 import holdfast.run.Scan;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -119,8 +120,7 @@ final class OneOfEach {
         if (keys.isEmpty()) {
             return Optional.empty();
         }
-        String named = String.join(", ", keys.subList(0, Math.min(KEYS, keys.size())))
-                + (keys.size() > KEYS ? " and %d more".formatted(keys.size() - KEYS) : "");
+        String named = Plural.list(keys, KEYS);
         return Optional.of(new Remedy.Refused(
                 "%s and %s are one machine, and their policies differ in %s".formatted(alias.of(), alias.name(), named),
                 List.of("give both names the same policy, or leave one of them out with --limit"),

@@ -2,6 +2,7 @@ package holdfast.journal;
 
 import holdfast.problem.Problems;
 import holdfast.text.Digests;
+import holdfast.text.Plural;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -308,10 +309,7 @@ public final class Runs {
         List<String> found = ids.stream().filter(id -> id.startsWith(wanted)).toList();
         if (found.size() > 1) {
             throw new JournalException(
-                    "the run '%s' is not the only one that begins so: %s%s",
-                    wanted,
-                    String.join(", ", found.subList(0, Math.min(3, found.size()))),
-                    found.size() > 3 ? " and %d more".formatted(found.size() - 3) : "");
+                    "the run '%s' is not the only one that begins so: %s", wanted, Plural.list(found, 3));
         }
         if (found.isEmpty()) {
             throw new JournalException(

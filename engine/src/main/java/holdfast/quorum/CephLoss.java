@@ -4,6 +4,7 @@ import holdfast.probe.Reading;
 import holdfast.proxmox.CephDaemons;
 import holdfast.proxmox.CephStatus;
 import holdfast.quorum.Answer.Decision;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -115,9 +116,9 @@ public record CephLoss(
             unknown.add("%s %s there, and Ceph does not list %s there, so it was not asked about %s"
                     .formatted(
                             QuorumAssessment.listed(List.copyOf(strangers)),
-                            strangers.size() == 1 ? "runs" : "run",
-                            strangers.size() == 1 ? "it" : "them",
-                            strangers.size() == 1 ? "it" : "them"));
+                            Plural.of(strangers.size(), "runs", "run"),
+                            Plural.of(strangers.size(), "it", "them"),
+                            Plural.of(strangers.size(), "it", "them")));
             next.add("on %s: ceph node ls".formatted(asked));
         }
         if (against.isEmpty() && unknown.isEmpty()) {

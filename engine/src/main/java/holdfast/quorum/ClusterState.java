@@ -10,6 +10,7 @@ import holdfast.proxmox.Membership;
 import holdfast.proxmox.Quorum;
 import holdfast.proxmox.RunningCorosync;
 import holdfast.proxmox.SystemState;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -320,7 +321,7 @@ public final class ClusterState {
         return "%s %s %s (ring %s)"
                 .formatted(
                         partition.members().stream().map(RespondingMember::node).collect(Collectors.joining(", ")),
-                        partition.members().size() == 1 ? "sees" : "see",
+                        Plural.of(partition.members().size(), "sees", "see"),
                         partition.ids().stream()
                                 .map(id -> names.getOrDefault(id, "node " + id))
                                 .collect(Collectors.joining(", ")),

@@ -5,6 +5,7 @@ import holdfast.proxmox.GuestConfig;
 import holdfast.proxmox.GuestPlacement;
 import holdfast.proxmox.MemberLoad;
 import holdfast.quorum.Answer.Decision;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -203,9 +204,9 @@ public record Headroom(
             List<String> reasons = new ArrayList<>();
             String sum = "%s of %s %s %s, and the others have %s free"
                     .formatted(
-                            movable == 1 ? "1 guest" : movable + " guests",
+                            Plural.count(movable, "guest"),
                             from,
-                            movable == 1 ? "needs" : "need",
+                            Plural.of(movable, "needs", "need"),
                             gibibytes(needed),
                             free);
             Map<String, List<String>> byObstacle = new LinkedHashMap<>();

@@ -7,6 +7,7 @@ import holdfast.proxmox.HighAvailability;
 import holdfast.proxmox.RunningCorosync;
 import holdfast.proxmox.SystemState;
 import holdfast.quorum.Answer.Decision;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -255,7 +256,7 @@ public final class QuorumAssessment {
         ClusterState.RespondingMember first = lost.get(0);
         against.add((all
                         ? "not quorate: "
-                        : names(lost) + (lost.size() == 1 ? " is" : " are") + " not quorate, others are: ")
+                        : names(lost) + Plural.of(lost.size(), " is", " are") + " not quorate, others are: ")
                 + "%d of %d votes, %d needed"
                         .formatted(
                                 first.count().total(),
@@ -587,7 +588,7 @@ public final class QuorumAssessment {
                 String sentence = "%s %s missing: %d of %d votes are there"
                         .formatted(
                                 String.join(", ", absent),
-                                absent.size() == 1 ? "is" : "are",
+                                Plural.of(absent.size(), "is", "are"),
                                 cluster.referenceMember()
                                         .map(responder -> responder.count().total())
                                         .orElse(0),
@@ -659,8 +660,8 @@ public final class QuorumAssessment {
             if (!device.deaf().isEmpty()) {
                 notes.add("the QDevice's %s %s not counted by %s"
                         .formatted(
-                                device.votes() == 1 ? "vote" : "votes",
-                                device.votes() == 1 ? "is" : "are",
+                                Plural.of(device.votes(), "vote", "votes"),
+                                Plural.of(device.votes(), "is", "are"),
                                 String.join(", ", device.deaf())));
             }
         });
@@ -704,9 +705,7 @@ public final class QuorumAssessment {
     }
 
     static String listed(List<String> all) {
-        return all.size() <= 8
-                ? String.join(", ", all)
-                : String.join(", ", all.subList(0, 8)) + " and %d more".formatted(all.size() - 8);
+        return Plural.list(all, 8);
     }
 
     private String namesOf(Set<Integer> ids) {

@@ -1,5 +1,6 @@
 package holdfast.quorum;
 
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -154,7 +155,7 @@ public record Votes(
     public record Pillar(String name, int votes, String because) {
         /** Its name and votes. */
         public String label() {
-            return "%s (%d %s)".formatted(name, votes, votes == 1 ? "vote" : "votes");
+            return "%s (%s)".formatted(name, Plural.count(votes, "vote"));
         }
     }
 
@@ -291,11 +292,11 @@ public record Votes(
     }
 
     private static String votesOf(int votes, int expecting) {
-        return "%d of %d %s".formatted(votes, expecting, expecting == 1 ? "vote" : "votes");
+        return "%d of %s".formatted(votes, Plural.count(expecting, "vote"));
     }
 
     private static String are(int votes) {
-        return votes == 1 ? "1 is" : votes + " are";
+        return Plural.count(votes, "is", "are");
     }
 
     private String whyNoDevice(List<Voter> left) {
@@ -307,7 +308,7 @@ public record Votes(
             return "; %s %s the QDevice's vote"
                     .formatted(
                             deaf.stream().map(Voter::name).collect(Collectors.joining(", ")),
-                            deaf.size() == 1 ? "does not count" : "do not count");
+                            Plural.of(deaf.size(), "does not count", "do not count"));
         }
         return switch (device.get().algorithm()) {
             case FFSPLIT ->

@@ -3,6 +3,7 @@ package holdfast.report;
 import holdfast.policy.Waiver;
 import holdfast.result.Finding;
 import holdfast.text.Advice;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +68,8 @@ final class FindingList {
                 .text(Html.format(
                         "%,d %s, or %s not apply",
                         numbers.size(),
-                        numbers.size() == 1 ? "check passes" : "checks pass",
-                        numbers.size() == 1 ? "does" : "do"))
+                        Plural.of(numbers.size(), "check passes", "checks pass"),
+                        Plural.of(numbers.size(), "does", "do")))
                 .raw("</summary>\n");
         page.table("What passes");
         page.raw("<thead><tr><th scope=\"col\">Check</th><th scope=\"col\">Result</th><th scope=\"col\">Nodes</th>"

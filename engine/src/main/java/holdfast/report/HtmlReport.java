@@ -13,6 +13,7 @@ import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.result.WaiverReview;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -161,7 +162,7 @@ public final class HtmlReport {
         if (counts.expired() > 0) {
             page.raw("<p class=\"alarm\"><strong>")
                     .text(count(counts.expired(), "failure"))
-                    .raw(counts.expired() == 1 ? " has" : " have")
+                    .raw(Plural.of(counts.expired(), " has", " have"))
                     .raw(" a waiver that expired</strong>: what was accepted until a day that has passed counts as a"
                             + " failure again. <a href=\"#waivers\">See the waivers.</a></p>\n");
         }
@@ -207,7 +208,7 @@ public final class HtmlReport {
 
     private void numbers() {
         page.raw("<ul class=\"numbers\">");
-        number(run.nodes().size(), run.nodes().size() == 1 ? "node" : "nodes", "");
+        number(run.nodes().size(), Plural.of(run.nodes().size(), "node", "nodes"), "");
         long unread = run.nodes().stream()
                 .filter(node -> node.state() != NodeResult.State.OK)
                 .count();
@@ -462,7 +463,10 @@ public final class HtmlReport {
         }
         page.raw("<p>").text(count(run.waivers().size(), "waiver")).raw(", of which ");
         long odd = run.waivers().stream().filter(WaiverReview::needsAttention).count();
-        page.text(odd == 0 ? "none needs attention" : Html.format("%,d %s attention", odd, odd == 1 ? "needs" : "need"))
+        page.text(
+                        odd == 0
+                                ? "none needs attention"
+                                : Html.format("%,d %s attention", odd, Plural.of(odd, "needs", "need")))
                 .raw(".</p>\n");
         page.table("Waivers");
         page.raw("<thead><tr><th scope=\"col\">State</th><th scope=\"col\">Check</th><th scope=\"col\">Nodes</th>"
@@ -639,6 +643,6 @@ public final class HtmlReport {
     }
 
     static String count(long number, String thing) {
-        return Html.format("%,d %s", number, number == 1 ? thing : thing + "s");
+        return Html.format("%,d %s", number, Plural.of(number, thing, thing + "s"));
     }
 }

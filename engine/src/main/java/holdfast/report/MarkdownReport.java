@@ -9,6 +9,7 @@ import holdfast.result.Counts;
 import holdfast.result.Finding;
 import holdfast.result.Run;
 import holdfast.result.WaiverReview;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -52,7 +53,7 @@ final class MarkdownReport {
     private void summary() {
         Counts counts = run.counts();
         String verdict = counts.of(Finding.Status.FAIL) > 0
-                ? plural(counts.of(Finding.Status.FAIL), "check fails", "checks fail")
+                ? Plural.count(counts.of(Finding.Status.FAIL), "check fails", "checks fail")
                 : counts.of(Finding.Status.UNKNOWN) > 0 || counts.unreachable() > 0
                         ? "not everything could be told"
                         : "all is as the policy wants it";
@@ -82,7 +83,7 @@ final class MarkdownReport {
                         .formatted(
                                 counts.of(Finding.Status.WAIVED),
                                 counts.beforeWaivers(),
-                                plural(counts.expired(), "waiver has expired", "waivers have expired")));
+                                Plural.count(counts.expired(), "waiver has expired", "waivers have expired")));
         row("unknown", Integer.toString(counts.of(Finding.Status.UNKNOWN)));
         row("pass", Integer.toString(counts.of(Finding.Status.PASS)));
         row("does not apply", Integer.toString(counts.of(Finding.Status.SKIP)));
@@ -303,9 +304,5 @@ final class MarkdownReport {
 
     private static String code(String said) {
         return MarkdownText.code(said, CELL);
-    }
-
-    private static String plural(int count, String one, String many) {
-        return "%d %s".formatted(count, count == 1 ? one : many);
     }
 }

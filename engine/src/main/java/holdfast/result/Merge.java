@@ -6,6 +6,7 @@ import holdfast.policy.Waiver;
 import holdfast.proxmox.NodeFacts;
 import holdfast.text.Clean;
 import holdfast.text.Digests;
+import holdfast.text.Plural;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -201,8 +202,7 @@ public record Merge(Run run, List<String> split) {
     private static String all(List<Run> parts, Function<Run.Context, String> of) {
         List<String> different =
                 parts.stream().map(Run::context).map(of).distinct().sorted().toList();
-        return String.join(", ", different.subList(0, Math.min(3, different.size())))
-                + (different.size() > 3 ? " and %d more".formatted(different.size() - 3) : "");
+        return Plural.list(different, 3);
     }
 
     /** {@code pve2} before {@code pve10}. */

@@ -3,6 +3,7 @@ package holdfast.result;
 import holdfast.inventory.Assignment;
 import holdfast.policy.Waiver;
 import holdfast.problem.Problems;
+import holdfast.text.Plural;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -137,7 +138,10 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                                     waiver.expires(),
                                     failing > 0
                                             ? "%d of what it accepted still %s: mend it, or have %s renew it"
-                                                    .formatted(failing, failing == 1 ? "fails" : "fail", waiver.owner())
+                                                    .formatted(
+                                                            failing,
+                                                            Plural.of(failing, "fails", "fail"),
+                                                            waiver.owner())
                                             : unknown
                                                     ? "what it accepted could not be told"
                                                     : "nothing that it accepted fails any more: remove it"));
@@ -147,8 +151,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                     waiver,
                     State.USED,
                     failing,
-                    "accepts %d %s until %s"
-                            .formatted(failing, failing == 1 ? "failure" : "failures", waiver.expires()));
+                    "accepts %s until %s".formatted(Plural.count(failing, "failure"), waiver.expires()));
         }
         if (none(known.checks(), waiver::isAbout)) {
             return new WaiverReview(

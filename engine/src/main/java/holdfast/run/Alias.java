@@ -1,5 +1,6 @@
 package holdfast.run;
 
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -28,7 +29,7 @@ public record Alias(String name, String of, String proof) {
                 .add("%s is %s".formatted(alias.name(), alias.of())));
         List<String> sentences = new ArrayList<>();
         byProof.forEach((proof, names) -> sentences.add("%s: the same %s by %s"
-                .formatted(String.join(", ", names), names.size() == 1 ? "machine" : "machines", proof)));
+                .formatted(String.join(", ", names), Plural.of(names.size(), "machine", "machines"), proof)));
         return sentences.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", sentences));
     }
 

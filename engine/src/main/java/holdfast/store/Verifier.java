@@ -6,6 +6,7 @@ import holdfast.report.json.JsonParts;
 import holdfast.report.json.JsonReader;
 import holdfast.result.Run;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.security.MessageDigest;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -123,7 +124,7 @@ final class Verifier implements AutoCloseable {
             String what = "%d %s came after what this controller wrote last: %s"
                     .formatted(
                             later.size(),
-                            later.size() == 1 ? "entry" : "entries",
+                            Plural.of(later.size(), "entry", "entries"),
                             String.join(", ", later.subList(0, Math.min(5, later.size()))));
             if (exclusive) {
                 fault("the end", what + "; nobody else writes to this history");
@@ -471,11 +472,8 @@ final class Verifier implements AutoCloseable {
             }
         }
         if (!unknown.isEmpty()) {
-            notes.add("%d %s of this controller %s not in the store: older than it, or cut off before the end"
-                    .formatted(
-                            unknown.size(),
-                            unknown.size() == 1 ? "journal" : "journals",
-                            unknown.size() == 1 ? "is" : "are"));
+            notes.add("%s of this controller %s not in the store: older than it, or cut off before the end"
+                    .formatted(Plural.count(unknown.size(), "journal"), Plural.of(unknown.size(), "is", "are")));
         }
         return intact;
     }

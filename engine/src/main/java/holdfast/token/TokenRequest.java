@@ -9,6 +9,7 @@ import holdfast.access.TokenPolicy;
 import holdfast.access.UserConfig;
 import holdfast.access.UserConfig.Role;
 import holdfast.access.UserConfig.User;
+import holdfast.text.Plural;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,9 +126,6 @@ public record TokenRequest(
     }
 
     private static String some(Set<String> privileges) {
-        List<String> list = List.copyOf(privileges);
-        return list.size() <= 6
-                ? String.join(", ", list)
-                : "%s and %d more".formatted(String.join(", ", list.subList(0, 6)), list.size() - 6);
+        return Plural.list(privileges, 6);
     }
 }

@@ -23,6 +23,7 @@ import holdfast.proxmox.Guest;
 import holdfast.proxmox.Membership;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.text.VolatileText;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -37,7 +38,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -555,9 +555,7 @@ final class Access {
     }
 
     private static String some(Stream<String> names) {
-        List<String> all = names.toList();
-        String some = all.stream().limit(NAMED).collect(Collectors.joining(", "));
-        return all.size() > NAMED ? "%s and %d more".formatted(some, all.size() - NAMED) : some;
+        return Plural.list(names.toList(), NAMED);
     }
 
     static String line(int number, String text) {
@@ -570,10 +568,6 @@ final class Access {
         return epoch > LAST
                 ? "a day after the year 9999"
                 : Instant.ofEpochSecond(epoch).toString().substring(0, 10);
-    }
-
-    static String count(long number, String one, String several) {
-        return number + " " + (number == 1 ? one : several);
     }
 
     /** Whole days from one moment to another, rounded down. */

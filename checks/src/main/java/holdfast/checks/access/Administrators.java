@@ -1,9 +1,9 @@
 package holdfast.checks.access;
 
 import static holdfast.check.Verdict.pass;
-import static holdfast.checks.access.Access.count;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.names;
+import static holdfast.text.Plural.count;
 
 import holdfast.access.AccessList;
 import holdfast.access.Permissions.Held;

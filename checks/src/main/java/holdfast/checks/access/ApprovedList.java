@@ -3,9 +3,9 @@ package holdfast.checks.access;
 import static holdfast.check.Verdict.notApplicable;
 import static holdfast.check.Verdict.pass;
 import static holdfast.check.Verdict.unknown;
-import static holdfast.checks.access.Access.count;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
+import static holdfast.text.Plural.count;
 
 import holdfast.access.AccessDiff;
 import holdfast.access.AccessDiff.Difference;

@@ -1,12 +1,12 @@
 package holdfast.checks.access;
 
 import static holdfast.check.Verdict.pass;
-import static holdfast.checks.access.Access.count;
 import static holdfast.checks.access.Access.day;
 import static holdfast.checks.access.Access.days;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
+import static holdfast.text.Plural.count;
 
 import holdfast.access.TokenPolicy;
 import holdfast.check.CheckInfo;

@@ -1,10 +1,10 @@
 package holdfast.checks.access;
 
 import static holdfast.check.Verdict.pass;
-import static holdfast.checks.access.Access.count;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
+import static holdfast.text.Plural.count;
 
 import holdfast.access.Permissions.Effective;
 import holdfast.access.Principal;
@@ -16,6 +16,7 @@ import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -67,9 +68,7 @@ public final class IneffectiveNoAccess implements AccessCheck {
                                                             .limit(PLACES)
                                                             .map(Left::words)
                                                             .collect(Collectors.joining("; ")),
-                                                    left.size() > PLACES
-                                                            ? " and %d more".formatted(left.size() - PLACES)
-                                                            : "")),
+                                                    Plural.more(left.size(), PLACES))),
                             "if the exception is not meant, take the entry away that gives it; if it is, accept it with a waiver",
                             isNeeded(access, grant, giving)
                                     ? "leave the NoAccess: rights that are given there, or further up, would count without it"

@@ -1,11 +1,12 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.Access.count;
 import static holdfast.checks.access.Access.names;
+import static holdfast.text.Plural.count;
 
 import holdfast.access.Principal;
 import holdfast.access.UserConfig;
 import holdfast.access.UserConfig.Grant;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,7 +47,7 @@ final class Losses {
                 .map(entry -> "%s %s %s"
                         .formatted(
                                 String.join(", ", entry.getValue()),
-                                entry.getValue().size() == 1 ? "loses" : "lose",
+                                Plural.of(entry.getValue().size(), "loses", "lose"),
                                 entry.getKey()))
                 .toList();
     }
@@ -65,11 +66,7 @@ final class Losses {
             privileges.removeAll(
                     after.permissions().at(subject, place).privileges().keySet());
             if (!privileges.isEmpty()) {
-                lost.add("%s%s on %s"
-                        .formatted(
-                                privileges.stream().limit(NAMED).collect(Collectors.joining(", ")),
-                                privileges.size() > NAMED ? " and %d more".formatted(privileges.size() - NAMED) : "",
-                                place));
+                lost.add("%s on %s".formatted(Plural.list(privileges, NAMED), place));
             }
         }
         return lost;

@@ -2,10 +2,10 @@ package holdfast.checks.access;
 
 import static holdfast.check.Verdict.pass;
 import static holdfast.check.Verdict.unknown;
-import static holdfast.checks.access.Access.count;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
+import static holdfast.text.Plural.count;
 
 import holdfast.access.Principal;
 import holdfast.access.UserConfig;

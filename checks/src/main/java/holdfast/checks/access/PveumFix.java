@@ -12,6 +12,7 @@ import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.probe.Reading;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class PveumFix {
                 ? steps
                 : steps.noting(
                         "Proxmox VE writes user.cfg anew without the %s that it does not understand: see access.dropped-lines and access.unknown-privileges",
-                        Access.count(lost, "part", "parts"));
+                        Plural.count(lost, "part"));
     }
 
     /**

@@ -1,8 +1,8 @@
 package holdfast.checks.access;
 
 import static holdfast.check.Verdict.pass;
-import static holdfast.checks.access.Access.count;
 import static holdfast.checks.access.Access.names;
+import static holdfast.text.Plural.count;
 
 import holdfast.access.AccessLog;
 import holdfast.access.UserConfig;

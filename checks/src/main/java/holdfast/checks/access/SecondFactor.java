@@ -3,11 +3,11 @@ package holdfast.checks.access;
 import static holdfast.check.Verdict.notApplicable;
 import static holdfast.check.Verdict.pass;
 import static holdfast.check.Verdict.unknown;
-import static holdfast.checks.access.Access.count;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.names;
 import static holdfast.checks.access.Access.violation;
+import static holdfast.text.Plural.count;
 
 import holdfast.access.Principal;
 import holdfast.access.Realm;
@@ -22,6 +22,7 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
 import holdfast.policy.SecondFactorRule;
 import holdfast.probe.Reading;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -93,11 +94,11 @@ public final class SecondFactor implements AccessCheck {
         String remark = (shutOut.isEmpty()
                         ? ""
                         : "; %s none, and cannot log in: the realm lets nobody in without"
-                                .formatted(names(shutOut) + (shutOut.size() == 1 ? " has" : " have")))
+                                .formatted(names(shutOut) + Plural.of(shutOut.size(), " has", " have")))
                 + (elsewhere.isEmpty()
                         ? ""
                         : "; %s by OpenID, where the provider has to ask for it"
-                                .formatted(names(elsewhere) + (elsewhere.size() == 1 ? " logs in" : " log in")));
+                                .formatted(names(elsewhere) + Plural.of(elsewhere.size(), " logs in", " log in")));
         if (!violations.isEmpty()) {
             Verdict.Fail fail = failFor("log in with a password alone", violations)
                     .expected(

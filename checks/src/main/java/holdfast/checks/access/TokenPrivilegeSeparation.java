@@ -1,9 +1,9 @@
 package holdfast.checks.access;
 
 import static holdfast.check.Verdict.pass;
-import static holdfast.checks.access.Access.count;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
+import static holdfast.text.Plural.count;
 
 import holdfast.access.AccessList;
 import holdfast.access.AclPaths;
@@ -22,6 +22,7 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.text.VolatileText;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -138,11 +139,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                     access.permissions().at(subject, place).privileges().keySet());
             privileges.removeAll(after.at(subject, place).privileges().keySet());
             if (!privileges.isEmpty()) {
-                lost.add("%s (%s%s)"
-                        .formatted(
-                                place,
-                                privileges.stream().limit(NAMED).collect(Collectors.joining(", ")),
-                                privileges.size() > NAMED ? " and %d more".formatted(privileges.size() - NAMED) : ""));
+                lost.add("%s (%s)".formatted(place, Plural.list(privileges, NAMED)));
             }
         }
         return lost.isEmpty()

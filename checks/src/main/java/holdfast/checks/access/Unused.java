@@ -2,11 +2,11 @@ package holdfast.checks.access;
 
 import static holdfast.check.Verdict.pass;
 import static holdfast.check.Verdict.unknown;
-import static holdfast.checks.access.Access.count;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.names;
 import static holdfast.checks.access.Access.violation;
+import static holdfast.text.Plural.count;
 
 import holdfast.check.Verdict;
 import holdfast.memory.Memory;

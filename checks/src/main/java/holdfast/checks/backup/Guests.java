@@ -19,6 +19,7 @@ import holdfast.proxmox.ClusterFiles;
 import holdfast.proxmox.Guest;
 import holdfast.proxmox.Membership;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.text.VolatileText;
 import java.time.Duration;
 import java.time.Instant;
@@ -179,8 +180,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         if (!unread.isEmpty()) {
             return unknown(
                     "whether %s a recent backup is not known: %s",
-                    without.size() == 1 ? words(without) + " has" : words(without) + " have",
-                    Clean.line(unread.getFirst(), 300));
+                    words(without) + Plural.of(without.size(), " has", " have"), Clean.line(unread.getFirst(), 300));
         }
         return failed(without, guests.size(), best, now, policy);
     }
@@ -225,7 +225,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                         "%s of %d guests %s no backup of the last %d days%s: %s",
                         without.size(),
                         guests,
-                        without.size() == 1 ? "has" : "have",
+                        Plural.of(without.size(), "has", "have"),
                         policy.backup().guestsDays(),
                         allNear ? " but on the machine that they run on" : " on another machine",
                         words(without))
@@ -261,7 +261,6 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
     }
 
     private static String words(List<Guest> guests) {
-        return guests.stream().limit(NAMED).map(Guest::serviceId).collect(Collectors.joining(", "))
-                + (guests.size() > NAMED ? " and %d more".formatted(guests.size() - NAMED) : "");
+        return Plural.list(guests.stream().map(Guest::serviceId).toList(), NAMED);
     }
 }

@@ -16,6 +16,7 @@ import holdfast.proxmox.ApiEndpoint;
 import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Certificates.Certificate;
 import holdfast.proxmox.NodeNames;
+import holdfast.text.Plural;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -213,9 +214,6 @@ public final class Names implements Check.OfNode<Names.Facts> {
     }
 
     private static String list(List<String> names) {
-        return names.isEmpty()
-                ? "no name"
-                : String.join(", ", names.subList(0, Math.min(SHOWN, names.size())))
-                        + (names.size() > SHOWN ? " and %d more".formatted(names.size() - SHOWN) : "");
+        return names.isEmpty() ? "no name" : Plural.list(names, SHOWN);
     }
 }

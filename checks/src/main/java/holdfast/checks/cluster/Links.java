@@ -16,6 +16,7 @@ import holdfast.probe.Reading;
 import holdfast.proxmox.RunningCorosync;
 import holdfast.quorum.ClusterState;
 import holdfast.quorum.MemberState;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -151,7 +152,7 @@ public final class Links implements Check.OfCluster<MemberState> {
     }
 
     private static String links(int count) {
-        return count == 1 ? "1 link" : count + " links";
+        return Plural.count(count, "link");
     }
 
     private static List<String> evidence(ClusterState cluster, List<View> views) {

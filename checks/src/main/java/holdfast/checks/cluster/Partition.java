@@ -14,6 +14,7 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.quorum.ClusterState;
 import holdfast.quorum.MemberState;
+import holdfast.text.Plural;
 import java.util.List;
 import java.util.Optional;
 
@@ -84,7 +85,7 @@ public final class Partition implements Check.OfCluster<MemberState> {
                 ? Optional.empty()
                 : Optional.of(unknown(
                         "%s %s not seen by the others and was not asked: down, or a partition of its own",
-                        String.join(", ", unseen), unseen.size() == 1 ? "is" : "are"));
+                        String.join(", ", unseen), Plural.of(unseen.size(), "is", "are")));
     }
 
     private static Optional<Verdict> alone(ClusterState cluster) {

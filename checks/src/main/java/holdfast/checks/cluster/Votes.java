@@ -13,6 +13,7 @@ import holdfast.probe.Probe;
 import holdfast.proxmox.Quorum;
 import holdfast.quorum.ClusterState;
 import holdfast.quorum.MemberState;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -91,7 +92,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
         List<String> why = new ArrayList<>();
         List<String> instead = new ArrayList<>();
         if (!absent.isEmpty()) {
-            why.add("%s %s missing".formatted(String.join(", ", absent), absent.size() == 1 ? "is" : "are"));
+            why.add("%s %s missing".formatted(String.join(", ", absent), Plural.of(absent.size(), "is", "are")));
             instead.add(
                     "switch the missing member on, or repair it; what ails it says, on it: systemctl status corosync pve-cluster; corosync-cfgtool -s");
             instead.add(
@@ -121,7 +122,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
                         "%s %d of %d votes %s: %s",
                         everywhere
                                 ? "only"
-                                : Views.names(incomplete) + (incomplete.size() == 1 ? " counts" : " count") + " only",
+                                : Views.names(incomplete) + Plural.of(incomplete.size(), " counts", " count") + " only",
                         first.count().total(),
                         first.wanted(),
                         everywhere ? "are present" : "as present",

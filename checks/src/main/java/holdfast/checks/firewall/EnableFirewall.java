@@ -18,6 +18,7 @@ import holdfast.probe.Reading;
 import holdfast.proxmox.Membership;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -447,7 +448,7 @@ final class EnableFirewall {
             noted = noted.noting(
                     "No rule lets anybody in to %s%s: they will answer to this node alone until there is one.",
                     Clean.line(closed.stream().limit(12).collect(Collectors.joining(", "))),
-                    closed.size() > 12 ? " and %d more".formatted(closed.size() - 12) : "");
+                    Plural.more(closed.size(), 12));
         }
         if (nftables && around.insecureMigration()) {
             noted = noted.noting(

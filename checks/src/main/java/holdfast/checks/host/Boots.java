@@ -20,6 +20,7 @@ import holdfast.probe.Probe;
 import holdfast.proxmox.ServiceState;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -87,9 +88,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 .toList();
         if (!obstacles.isEmpty()) {
             Obstacle worst = obstacles.get(0);
-            return fail(
-                            "%s%s",
-                            worst.words(), obstacles.size() > 1 ? ", and %d more".formatted(obstacles.size() - 1) : "")
+            return fail("%s%s", worst.words(), Plural.moreClauses(obstacles.size(), 1))
                     .severity(worst.severity())
                     .expected("a start that ends where the node is now")
                     .actual(

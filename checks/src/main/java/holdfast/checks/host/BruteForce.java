@@ -21,6 +21,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.proxmox.Membership;
 import holdfast.text.Cidr;
+import holdfast.text.Plural;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +88,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
                 .toList();
         return fail(
                         "%s could guess more than a hundred times in an hour%s",
-                        evidence.getFirst(), free.size() > 1 ? ", and %d more".formatted(free.size() - 1) : "")
+                        evidence.getFirst(), Plural.moreClauses(free.size(), 1))
                 .expected("a ban after a few failures")
                 .actual("none")
                 .evidence(evidence)

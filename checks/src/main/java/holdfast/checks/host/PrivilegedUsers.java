@@ -19,6 +19,7 @@ import holdfast.policy.Policy;
 import holdfast.probe.LoginUsed;
 import holdfast.probe.Probe;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,10 +71,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                 .sorted(Comparator.comparing(Violation::severity).reversed())
                 .toList();
         if (!violations.isEmpty()) {
-            return fail(
-                            "%s%s",
-                            violations.getFirst().words(),
-                            violations.size() > 1 ? ", and %d more".formatted(violations.size() - 1) : "")
+            return fail("%s%s", violations.getFirst().words(), Plural.moreClauses(violations.size(), 1))
                     .severity(violations.getFirst().severity())
                     .expected("root, this run's user, and those of host.root_users and sshd.break_glass")
                     .actual(violations.stream()

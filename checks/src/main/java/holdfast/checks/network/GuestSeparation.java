@@ -20,6 +20,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import holdfast.text.VolatileText;
 import java.util.ArrayList;
@@ -30,7 +31,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** Whoever breaks into a guest stands before the node's own doors, unless another network or a rule lies between. */
 @CheckInfo(
@@ -122,7 +122,7 @@ public final class GuestSeparation implements Check.OfNode<KernelRules> {
                 ? pass("no guest that runs here can reach the node's services")
                 : pass(
                         "rules keep guests from the node's services, but for those with an address in %s",
-                        some(List.copyOf(doors.named)));
+                        Plural.list(List.copyOf(doors.named), NAMED));
     }
 
     /** What the rules say to guests, interface by interface. */
@@ -209,12 +209,14 @@ public final class GuestSeparation implements Check.OfNode<KernelRules> {
     private static Verdict told(Bridges bridges, List<Door> doors) {
         List<Door> wide = doors.stream().filter(door -> !door.neighbours()).toList();
         List<Door> worst = wide.isEmpty() ? doors : wide;
-        String services = some(worst.stream()
-                .flatMap(door -> door.services().stream())
-                .distinct()
-                .toList());
-        String links =
-                some(worst.stream().map(door -> Clean.line(door.link(), 20)).toList());
+        String services = Plural.list(
+                worst.stream()
+                        .flatMap(door -> door.services().stream())
+                        .distinct()
+                        .toList(),
+                NAMED);
+        String links = Plural.list(
+                worst.stream().map(door -> Clean.line(door.link(), 20)).toList(), NAMED);
         Verdict.Fail fail = (wide.isEmpty()
                         ? fail(
                                 "guests on %s can reach %s by the IPv6 address that the node gives itself there, and no rule stands between",
@@ -226,11 +228,13 @@ public final class GuestSeparation implements Check.OfNode<KernelRules> {
                         .map(door -> "%s: %s, from %s"
                                 .formatted(
                                         Clean.line(door.link(), 20),
-                                        some(door.services()),
+                                        Plural.list(door.services(), NAMED),
                                         VolatileText.text("guests "
-                                                + some(door.guests().stream()
-                                                        .map(String::valueOf)
-                                                        .toList()))))
+                                                + Plural.list(
+                                                        door.guests().stream()
+                                                                .map(String::valueOf)
+                                                                .toList(),
+                                                        NAMED))))
                         .toList())
                 .advice(advice(bridges, worst, wide.isEmpty()).toArray(String[]::new));
         return wide.isEmpty() ? fail.severity(Severity.LOW) : fail;
@@ -254,10 +258,5 @@ public final class GuestSeparation implements Check.OfNode<KernelRules> {
                     "give each network device of a guest a VLAN tag: without one it may use all VLANs of its bridge");
         }
         return advice;
-    }
-
-    private static String some(List<String> all) {
-        return all.stream().limit(NAMED).collect(Collectors.joining(", "))
-                + (all.size() > NAMED ? " and %d more".formatted(all.size() - NAMED) : "");
     }
 }

@@ -23,6 +23,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.proxmox.Membership;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -127,7 +128,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .sorted(Comparator.comparing(Stranger::severity).reversed())
                 .toList();
         if (!all.isEmpty()) {
-            return fail("%s%s", all.getFirst().words(), all.size() > 1 ? ", and %d more".formatted(all.size() - 1) : "")
+            return fail("%s%s", all.getFirst().words(), Plural.moreClauses(all.size(), 1))
                     .severity(all.getFirst().severity())
                     .expected("members' keys, and strong ones that sshd.authorized_keys lists")
                     .actual(all.size() == 1 ? "another key" : "%d other keys".formatted(all.size()))
@@ -148,7 +149,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         known.isEmpty()
                                 ? "none"
                                 : String.join(", ", known.stream().limit(SHOWN).toList()),
-                        known.size() > SHOWN ? " and %d more".formatted(known.size() - SHOWN) : "")
+                        Plural.more(known.size(), SHOWN))
                 : unknown("not known: %s", String.join("; ", unread));
     }
 

@@ -12,6 +12,7 @@ import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
+import holdfast.text.Plural;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -155,9 +156,6 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
     private static String who(List<Sshd.Caller> open) {
         List<String> users =
                 open.stream().map(Sshd.Caller::user).distinct().sorted().toList();
-        return users.contains("nobody")
-                ? "any user"
-                : users.stream().limit(3).collect(Collectors.joining(", "))
-                        + (users.size() > 3 ? " and %d more".formatted(users.size() - 3) : "");
+        return users.contains("nobody") ? "any user" : Plural.list(users, 3);
     }
 }

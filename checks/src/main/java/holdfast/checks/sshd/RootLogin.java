@@ -13,10 +13,10 @@ import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.text.Cidr;
+import holdfast.text.Plural;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Root gets over SSH no further than the policy allows, from any address, and cluster members still reach each other. */
@@ -171,8 +171,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         boolean everywhere = callers.stream().anyMatch(caller -> caller.kind() == Sshd.Kind.OUTSIDE);
         return everywhere
                 ? "anywhere"
-                : callers.stream().limit(3).map(Sshd.Caller::from).collect(Collectors.joining(", "))
-                        + (callers.size() > 3 ? " and %d more".formatted(callers.size() - 3) : "");
+                : Plural.list(callers.stream().map(Sshd.Caller::from).toList(), 3);
     }
 
     /** Peers that are kept out by something else than PermitRootLogin are not let in by it. */

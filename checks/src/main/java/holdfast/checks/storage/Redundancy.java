@@ -15,6 +15,7 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import holdfast.text.VolatileText;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
                 .toList();
         if (!losses.isEmpty()) {
             Loss worst = losses.get(0);
-            return fail("%s%s", worst.words(), losses.size() > 1 ? ", and %d more".formatted(losses.size() - 1) : "")
+            return fail("%s%s", worst.words(), Plural.moreClauses(losses.size(), 1))
                     .severity(worst.severity())
                     .expected("every disk in its place, and less than %d %% in use".formatted(FULL))
                     .actual(

@@ -9,6 +9,7 @@ import holdfast.cli.console.Version;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.store.SqliteImage;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.NoSuchFileException;
@@ -138,21 +139,17 @@ public final class BackupCheckCommand implements Callable<Integer> {
                 "/etc/pve",
                 "%s: nodes %s; %s, %s, %s, %s"
                         .formatted(
-                                count(copy.clusterFiles(), "file"),
+                                Plural.count(copy.clusterFiles(), "file"),
                                 String.join(", ", copy.members()),
-                                count(copy.users(), "user"),
-                                count(copy.tokens(), "token"),
-                                count(copy.guests(), "guest"),
-                                count(copy.storages(), "storage")));
-        line(out, "host", count(copy.hostFiles(), "file"));
+                                Plural.count(copy.users(), "user"),
+                                Plural.count(copy.tokens(), "token"),
+                                Plural.count(copy.guests(), "guest"),
+                                Plural.count(copy.storages(), "storage")));
+        line(out, "host", Plural.count(copy.hostFiles(), "file"));
     }
 
     private static void line(PrintStream out, String label, String text) {
         out.println("  %-9s %s".formatted(label, Clean.line(text, 500)));
-    }
-
-    private static String count(int number, String what) {
-        return number + " " + what + (number == 1 ? "" : "s");
     }
 
     private String age(Instant made) {

@@ -4,6 +4,7 @@ import holdfast.fix.Watcher;
 import holdfast.node.Phase;
 import holdfast.run.Progress;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -164,10 +165,7 @@ public final class LiveProgress implements Progress, Watcher, AutoCloseable {
                         done,
                         total,
                         phases.isEmpty() ? "" : "  " + phases,
-                        slowest.isEmpty()
-                                ? ""
-                                : "  slow: " + slowest
-                                        + (slow.size() > 3 ? " and %d more".formatted(slow.size() - 3) : ""));
+                        slowest.isEmpty() ? "" : "  slow: " + slowest + Plural.more(slow.size(), 3));
     }
 
     private static String line(Map<String, Fixing> fixing, long now) {
@@ -187,7 +185,7 @@ public final class LiveProgress implements Progress, Watcher, AutoCloseable {
                                                                                 - now)
                                                                         / 1_000_000_000L))))
                         .collect(Collectors.joining(", "))
-                + (fixing.size() > 3 ? " and %d more".formatted(fixing.size() - 3) : "");
+                + Plural.more(fixing.size(), 3);
     }
 
     private void erase() {

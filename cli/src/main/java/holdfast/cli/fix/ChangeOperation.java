@@ -23,6 +23,7 @@ import holdfast.journal.JournalException;
 import holdfast.report.ReportFormat;
 import holdfast.result.Run;
 import holdfast.session.Sessions;
+import holdfast.text.Plural;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -161,9 +162,8 @@ final class ChangeOperation implements AutoCloseable {
                 .filter(target -> target.cluster().isPresent())
                 .count();
         long nodes = plan.changing().size() - clusters;
-        String what = nodes
-                + (nodes == 1 ? " node" : " nodes")
-                + (clusters == 0 ? "" : " and %d %s".formatted(clusters, clusters == 1 ? "cluster" : "clusters"));
+        String what = Plural.count(nodes, "node")
+                + (clusters == 0 ? "" : " and %s".formatted(Plural.count(clusters, "cluster")));
         return screen.line("Change %s as shown? Only 'yes' is taken for a yes: ".formatted(what))
                 .equals("yes");
     }

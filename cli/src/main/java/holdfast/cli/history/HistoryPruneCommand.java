@@ -11,6 +11,7 @@ import holdfast.store.Store;
 import holdfast.store.StoreException;
 import holdfast.store.StoredRun;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,7 +97,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
         terminal.out()
                 .println("%s, from %s to %s"
                         .formatted(
-                                runs.size() == 1 ? "1 run will be removed" : runs.size() + " runs will be removed",
+                                Plural.count(runs.size(), "run will be removed", "runs will be removed"),
                                 Clean.line(runs.getFirst().id()),
                                 Clean.line(runs.getLast().id())));
         if (!yes) {
@@ -113,7 +114,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
             }
         }
         int removed = store.pruner().prune(rule, Operator.name(), now).size();
-        terminal.out().println(removed == 1 ? "1 run was removed" : removed + " runs were removed");
+        terminal.out().println(Plural.count(removed, "run was removed", "runs were removed"));
         return 0;
     }
 

@@ -15,6 +15,7 @@ import holdfast.store.Store;
 import holdfast.store.StoreException;
 import holdfast.store.Verification;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -129,12 +130,12 @@ final class HistoryVerifyCommand implements Callable<Integer> {
         say("%s: %s with %s, %s, %s%s; %s as stored"
                 .formatted(
                         where,
-                        number(found.runs(), "run"),
-                        number(found.findings(), "finding"),
-                        number(found.approvals(), "approval"),
-                        number(found.prunings(), "pruning"),
-                        found.pruned() > 0 ? " of " + number(found.pruned(), "run") : "",
-                        number(found.journals(), "journal")));
+                        Plural.count(found.runs(), "run"),
+                        Plural.count(found.findings(), "finding"),
+                        Plural.count(found.approvals(), "approval"),
+                        Plural.count(found.prunings(), "pruning"),
+                        found.pruned() > 0 ? " of " + Plural.count(found.pruned(), "run") : "",
+                        Plural.count(found.journals(), "journal")));
         found.head().ifPresent(digest -> say("head: " + Clean.line(digest, 80)));
         if (found.intact()) {
             say("intact");
@@ -153,12 +154,8 @@ final class HistoryVerifyCommand implements Callable<Integer> {
         String mark = terminal.unicode() ? "✗" : "x";
         faults.forEach(fault -> say(Clean.line("%s %s: %s".formatted(mark, fault.where(), fault.what()), 1000)));
         say("%s found; compare with a backup before anything else is done with this history"
-                .formatted(number(faults.size(), "fault")));
+                .formatted(Plural.count(faults.size(), "fault")));
         return FAULTS;
-    }
-
-    private static String number(long count, String what) {
-        return count + " " + what + (count == 1 ? "" : "s");
     }
 
     private void say(String line) {

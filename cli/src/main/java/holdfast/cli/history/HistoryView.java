@@ -12,6 +12,7 @@ import holdfast.result.Finding;
 import holdfast.result.TrendPoint;
 import holdfast.store.StoredRun;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -51,7 +52,7 @@ final class HistoryView {
                                 .map(recorded -> shortened(recorded.started().nodes()))
                                 .or(() -> run.stored()
                                         .flatMap(StoredRun::counts)
-                                        .map(counts -> counts.nodes() == 1 ? "1 node" : counts.nodes() + " nodes"))
+                                        .map(counts -> Plural.count(counts.nodes(), "node")))
                                 .orElse("-"),
                         run.stored()
                                 .flatMap(StoredRun::counts)
@@ -286,8 +287,7 @@ final class HistoryView {
     }
 
     private static String shortened(List<String> nodes) {
-        String first = nodes.stream().limit(SHOWN).map(HistoryView::clean).collect(Collectors.joining(", "));
-        return nodes.size() > SHOWN ? first + " and %d more".formatted(nodes.size() - SHOWN) : first;
+        return Plural.list(nodes.stream().map(HistoryView::clean).toList(), SHOWN);
     }
 
     private static String time(Instant instant) {

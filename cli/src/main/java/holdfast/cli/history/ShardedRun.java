@@ -15,6 +15,7 @@ import holdfast.store.Store;
 import holdfast.store.StoreException;
 import holdfast.store.Unfinished;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -81,7 +82,7 @@ public final class ShardedRun {
                         missing.isEmpty()
                                 ? "they could not be put together"
                                 : "%s %s never ended, or could not be stored"
-                                        .formatted(missing.size() == 1 ? "shard" : "shards", ranges(missing)));
+                                        .formatted(Plural.of(missing.size(), "shard", "shards"), ranges(missing)));
     }
 
     /**
@@ -111,7 +112,7 @@ public final class ShardedRun {
                 notices.accept("shard %s is stored; for the whole run the history waits for %s: %s"
                         .formatted(
                                 shard.label(),
-                                missing.size() == 1 ? "one more shard" : "more shards",
+                                Plural.of(missing.size(), "one more shard", "more shards"),
                                 ranges(missing)));
                 return Kept.NOTHING_YET;
             }
@@ -130,12 +131,8 @@ public final class ShardedRun {
                 return Kept.NOTHING_YET;
             }
             Run run = joined.get().run();
-            notices.accept("all %d shards are there: the history has them as run %s of %d %s"
-                    .formatted(
-                            shard.count(),
-                            run.id(),
-                            run.nodes().size(),
-                            run.nodes().size() == 1 ? "node" : "nodes"));
+            notices.accept("all %d shards are there: the history has them as run %s of %s"
+                    .formatted(shard.count(), run.id(), Plural.count(run.nodes().size(), "node")));
             if (!split.isEmpty()) {
                 // Each part may have passed: no other shard's exit code tells it.
                 archive.markIncomplete();

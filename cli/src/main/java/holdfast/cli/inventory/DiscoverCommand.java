@@ -21,6 +21,7 @@ import holdfast.run.Discovery;
 import holdfast.session.Sessions;
 import holdfast.text.Clean;
 import holdfast.text.Names;
+import holdfast.text.Plural;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -277,7 +278,7 @@ final class DiscoverCommand implements Callable<Integer> {
         Path file = key.file().file();
         if (!key.adds()) {
             key.file().write(found.knownHosts(now, Version.number()), knownHosts == null && force);
-            return "wrote %s: %s".formatted(file, count(found.keyLines().size(), "key"));
+            return "wrote %s: %s".formatted(file, Plural.count(found.keyLines().size(), "key"));
         }
         try {
             KnownKeys there = KnownKeys.read(file);
@@ -304,13 +305,9 @@ final class DiscoverCommand implements Callable<Integer> {
                 String after = before + between + added.stream().collect(Collectors.joining("\n", "", "\n"));
                 key.file().write(after.getBytes(StandardCharsets.ISO_8859_1), true);
             }
-            return "added to %s: %s".formatted(file, count(added.size(), "key"));
+            return "added to %s: %s".formatted(file, Plural.count(added.size(), "key"));
         } catch (IOException e) {
             throw new UsageError("--known-hosts: %s could not be read: %s".formatted(file, e));
         }
-    }
-
-    private static String count(int number, String what) {
-        return number + " " + what + (number == 1 ? "" : "s");
     }
 }

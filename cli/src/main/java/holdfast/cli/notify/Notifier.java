@@ -13,6 +13,7 @@ import holdfast.notify.Topic;
 import holdfast.result.Run;
 import holdfast.store.Store;
 import holdfast.store.StoreException;
+import holdfast.text.Plural;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -120,11 +121,9 @@ public final class Notifier {
                                     .formatted(channel.name())
                             : "nothing new for %s".formatted(channel.name()));
         } else if (delivered) {
-            notices.accept("told %s: %d %s"
+            notices.accept("told %s: %s"
                     .formatted(
-                            channel.name(),
-                            notification.events().size(),
-                            notification.events().size() == 1 ? "thing" : "things"));
+                            channel.name(), Plural.count(notification.events().size(), "thing")));
         }
         return delivered;
     }

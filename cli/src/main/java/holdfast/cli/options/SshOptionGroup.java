@@ -22,6 +22,7 @@ import holdfast.node.ssh.SshEnvironment;
 import holdfast.node.ssh.SshOptions;
 import holdfast.node.ssh.Timeouts;
 import holdfast.session.Sessions;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -212,7 +213,7 @@ public final class SshOptionGroup {
                     .formatted(
                             option,
                             first.name(),
-                            others.size() == 1 ? "" : " and %d more".formatted(others.size() - 1),
+                            Plural.more(others.size(), 1),
                             first.access().isSecret(variable)
                                     ? "something else"
                                     : inventory.apply(first).orElse(""),

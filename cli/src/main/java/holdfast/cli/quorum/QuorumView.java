@@ -12,6 +12,7 @@ import holdfast.quorum.Answer;
 import holdfast.quorum.Answer.Decision;
 import holdfast.quorum.Order;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,9 +57,7 @@ final class QuorumView {
         out.println("%s   %s, %s s"
                 .formatted(
                         terminal.bold(decision(run.decision())),
-                        run.clusters().size() == 1
-                                ? "1 cluster"
-                                : run.clusters().size() + " clusters",
+                        Plural.count(run.clusters().size(), "cluster"),
                         String.format(Locale.ROOT, "%.1f", run.millis() / 1000.0)));
     }
 
@@ -140,7 +139,7 @@ final class QuorumView {
         words.add("%d of %d votes".formatted(told.present(), told.expected()));
         List<String> more = new ArrayList<>(words);
         more.add("ring " + clean(told.ringId()));
-        told.links().ifPresent(links -> more.add(links == 1 ? "1 link" : links + " links"));
+        told.links().ifPresent(links -> more.add(Plural.count(links, "link")));
         told.configVersion().ifPresent(version -> more.add("config " + version));
         String files = told.files().isEmpty() ? "/etc/pve ok" : terminal.paint("/etc/pve not ok", Terminal.DOUBT);
         words.add(files);
@@ -151,10 +150,9 @@ final class QuorumView {
 
     private void device(Answer.DeviceView device) {
         out.println(indent()
-                + "QDevice  %d %s, %s on %s: %s"
+                + "QDevice  %s, %s on %s: %s"
                         .formatted(
-                                device.votes(),
-                                device.votes() == 1 ? "vote" : "votes",
+                                Plural.count(device.votes(), "vote"),
                                 clean(device.algorithm()),
                                 clean(device.host()),
                                 device.counting().isEmpty()
@@ -175,10 +173,9 @@ final class QuorumView {
                     case Reading.Known<List<Guest>>(var guests) ->
                         guests.isEmpty()
                                 ? "no guests"
-                                : "%d %s (%s)"
+                                : "%s (%s)"
                                         .formatted(
-                                                guests.size(),
-                                                guests.size() == 1 ? "guest" : "guests",
+                                                Plural.count(guests.size(), "guest"),
                                                 listed(guests.stream()
                                                         .map(Guest::serviceId)
                                                         .toList()));
@@ -222,12 +219,12 @@ final class QuorumView {
             number++;
             String load = Stream.of(
                             step.guests()
-                                    .map(guests -> guests == 1 ? "1 guest" : guests + " guests")
+                                    .map(guests -> Plural.count(guests, "guest"))
                                     .orElse(""),
                             step.services()
                                     .map(List::size)
                                     .filter(count -> count > 0)
-                                    .map(count -> count == 1 ? "1 HA resource" : count + " HA resources")
+                                    .map(count -> Plural.count(count, "HA resource"))
                                     .orElse(""),
                             step.master() ? "HA master" : "")
                     .filter(text -> !text.isEmpty())

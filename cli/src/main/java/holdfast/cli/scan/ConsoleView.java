@@ -14,6 +14,7 @@ import holdfast.result.Run;
 import holdfast.result.WaiverReview;
 import holdfast.text.Advice;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,9 +111,9 @@ public final class ConsoleView {
                                     ? ""
                                     : "; the %s of %d of them %s expired"
                                             .formatted(
-                                                    counts.expired() == 1 ? "waiver" : "waivers",
+                                                    Plural.of(counts.expired(), "waiver", "waivers"),
                                                     counts.expired(),
-                                                    counts.expired() == 1 ? "has" : "have")));
+                                                    Plural.of(counts.expired(), "has", "have"))));
         }
     }
 
@@ -342,7 +343,7 @@ public final class ConsoleView {
     private static final int DIFFERENCES = 40;
 
     private void discovery(Comparison found) {
-        String count = "%d %s".formatted(found.clusters(), found.clusters() == 1 ? "cluster" : "clusters");
+        String count = Plural.count(found.clusters(), "cluster");
         if (!found.differs() && found.unknown().isEmpty()) {
             out.println("  discovery: "
                     + (found.clusters() == 0
@@ -392,8 +393,7 @@ public final class ConsoleView {
     }
 
     private static String few(List<String> names) {
-        return String.join(", ", names.subList(0, Math.min(4, names.size())))
-                + (names.size() > 4 ? " and %d more".formatted(names.size() - 4) : "");
+        return Plural.list(names, 4);
     }
 
     private void summary(Run run) {
@@ -428,7 +428,7 @@ public final class ConsoleView {
                         cluster.findings().stream().anyMatch(finding -> finding.status() == Finding.Status.FAIL))
                 .count();
         if (clusters > 0) {
-            parts.add(clusters + (clusters == 1 ? " cluster" : " clusters") + " with failures");
+            parts.add(Plural.count(clusters, "cluster") + " with failures");
         }
         if (foreign > 0) {
             parts.add(foreign + " not Proxmox VE");
@@ -437,10 +437,9 @@ public final class ConsoleView {
             parts.add(unread + " unreadable");
         }
         double seconds = Duration.between(run.startedAt(), run.finishedAt()).toMillis() / 1000.0;
-        out.println("  %d %s: %s, %s s"
+        out.println("  %s: %s, %s s"
                 .formatted(
-                        run.nodes().size(),
-                        run.nodes().size() == 1 ? "node" : "nodes",
+                        Plural.count(run.nodes().size(), "node"),
                         String.join(", ", parts),
                         String.format(Locale.ROOT, "%.1f", seconds)));
         if (!all) {

@@ -5,6 +5,7 @@ import holdfast.cli.console.Text;
 import holdfast.drift.Difference;
 import holdfast.drift.Drift;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.io.PrintStream;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -90,9 +91,7 @@ public final class DriftView {
                         ", ",
                         told.where().subList(0, Math.min(NAMES, told.where().size()))),
                 300);
-        String more = told.where().size() > NAMES
-                ? " and %d more".formatted(told.where().size() - NAMES)
-                : "";
+        String more = Plural.more(told.where().size(), NAMES);
         out.println("    %s %s  %s%s%s"
                 .formatted(
                         sign(difference.kind()),

@@ -12,6 +12,7 @@ import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.result.WaiverReview;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -236,11 +237,8 @@ final class Overview {
                 checks.size() == 1
                         ? "Unknown: " + Clean.line(same.get(0).finding().title())
                         : "Unknown: %d checks, for the same reason".formatted(checks.size()));
-        wrapped("cannot tell  %s%s  on %s"
-                .formatted(
-                        String.join(", ", checks.subList(0, Math.min(SENTENCES, checks.size()))),
-                        checks.size() > SENTENCES ? " and %d more".formatted(checks.size() - SENTENCES) : "",
-                        topic.everywhere().names(NAMES)));
+        wrapped("cannot tell  %s  on %s"
+                .formatted(Plural.list(checks, SENTENCES), topic.everywhere().names(NAMES)));
         wrapped(message);
         out.println();
     }
@@ -273,10 +271,7 @@ final class Overview {
         if (!names.isEmpty()) {
             Text.wrap(
                             "  " + signs.of(Finding.Status.SKIP) + " ",
-                            "not Proxmox VE, so that most checks do not apply: %s%s"
-                                    .formatted(
-                                            String.join(", ", names.subList(0, Math.min(NAMES, names.size()))),
-                                            names.size() > NAMES ? " and %d more".formatted(names.size() - NAMES) : ""),
+                            "not Proxmox VE, so that most checks do not apply: %s".formatted(Plural.list(names, NAMES)),
                             terminal.columns())
                     .forEach(out::println);
         }

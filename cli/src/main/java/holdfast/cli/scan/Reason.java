@@ -3,6 +3,7 @@ package holdfast.cli.scan;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -61,7 +62,6 @@ record Reason(Finding finding, List<String> where) {
 
     /** The names, as many as fit into a line. */
     String names(int most) {
-        return String.join(", ", where.subList(0, Math.min(most, where.size())))
-                + (where.size() > most ? " and %d more".formatted(where.size() - most) : "");
+        return Plural.list(where, most);
     }
 }

@@ -8,6 +8,7 @@ import holdfast.poll.AccessPoll;
 import holdfast.probe.Reading;
 import holdfast.report.TokenReport;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.token.AttemptsFrom;
 import holdfast.token.Diagnosis;
 import holdfast.token.TokenCreator;
@@ -54,10 +55,7 @@ final class TokenView {
                         cluster.access() instanceof Reading.Unknown<?>(var why) ? AccessView.clean(why) : "");
                 continue;
             }
-            terminal.out()
-                    .println("%s: %d %s"
-                            .formatted(
-                                    AccessView.name(cluster), tokens.size(), tokens.size() == 1 ? "token" : "tokens"));
+            terminal.out().println("%s: %s".formatted(AccessView.name(cluster), Plural.count(tokens.size(), "token")));
             for (TokenRow row : tokens) {
                 row(row, now);
             }
@@ -116,9 +114,7 @@ final class TokenView {
         Instant at = Instant.ofEpochSecond(row.token().expires());
         String day = at.toString().substring(0, 10);
         long days = Duration.between(now, at).toDays();
-        return row.expired()
-                ? "expired on " + day
-                : "expires on %s (in %d %s)".formatted(day, days, days == 1 ? "day" : "days");
+        return row.expired() ? "expired on " + day : "expires on %s (in %s)".formatted(day, Plural.count(days, "day"));
     }
 
     private static String use(TokenRow row) {
@@ -131,10 +127,7 @@ final class TokenView {
     }
 
     private static String some(SortedSet<String> items) {
-        List<String> list = List.copyOf(items);
-        return list.size() <= 4
-                ? String.join(", ", list)
-                : String.join(", ", list.subList(0, 4)) + " and %d more".formatted(list.size() - 4);
+        return Plural.list(items, 4);
     }
 
     /** A line of its own. */
