@@ -1,0 +1,125 @@
+package holdfast.cli.replay;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.cli.replay.Recording.Output;
+import holdfast.node.Command;
+import holdfast.text.Digests;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * The node's side of the collect script: which probes a script runs, and how their output is framed.
+ *
+ * @param keys each probe's {@link #key}, by its name
+ */
+record CollectProtocol(String nonce, Map<String, String> keys) {
+
+    private static final String BEGIN = "\nprobes() {\n:\n";
+    private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^\\s'\\\\]++)++");
+
+    /** Empty for any other command, such as a step of a fix. */
+    static Optional<CollectProtocol> of(Command command) {
+        String input = decoded(command.input());
+        int begin = input.indexOf(BEGIN);
+        if (begin < 0) {
+            return Optional.empty();
+        }
+        List<String> words = new ArrayList<>();
+        Matcher word = WORD.matcher(input).region(begin + BEGIN.length(), input.lastIndexOf("}\ndeadlines() {"));
+        while (word.find()) {
+            words.add(word.group());
+        }
+        Map<String, String> keys = new LinkedHashMap<>();
+        int at = 0;
+        // run NAME COMMAND
+        for (; at < words.size() && words.get(at).equals("run"); at += 3) {
+            String text = words.get(at + 2).replaceFirst("^'before=\\$before_\\d+\nexport before\n", "'");
+            keys.put(words.get(at + 1), key(words.get(at + 1), text));
+        }
+        // scripts RUNNER COMMON (NAME SECONDS BEFORE TEXT -- ARGUMENT... "$N")...
+        for (int next = at + 3; next < words.size(); ) {
+            int end = next + words.subList(next, words.size()).indexOf("\"$N\"");
+            String text = words.get(at + 2) + String.join(" ", words.subList(next + 3, end));
+            keys.put(words.get(next), key(words.get(next), text));
+            next = end + 1;
+        }
+        return Optional.of(new CollectProtocol(input.substring(0, input.indexOf('\n')), keys));
+    }
+
+    /** A probe's name and the digest of its command: when the command changes, the recorded output no longer applies. */
+    private static String key(String name, String command) {
+        return name + " " + Digests.sha256(command.getBytes(UTF_8)).substring(0, 12);
+    }
+
+    private static String decoded(List<byte[]> parts) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (byte[] part : parts) {
+            boolean gzip = part.length > 1 && part[0] == 0x1f && part[1] == (byte) 0x8b;
+            try {
+                all.write(gzip ? new GZIPInputStream(new ByteArrayInputStream(part)).readAllBytes() : part);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return all.toString(UTF_8);
+    }
+
+    /** The outputs in a node's response, by key; a probe that did not end has none. */
+    Map<String, Output> parse(byte[] response) {
+        String text = new String(response, ISO_8859_1);
+        int index = text.indexOf(nonce + " index\n");
+        int data = text.indexOf(nonce + " data\n");
+        if (index < 0 || !text.contains(nonce + " end\n")) {
+            return Map.of();
+        }
+        Map<String, String> files = new HashMap<>();
+        int position = text.indexOf('\n', data) + 1;
+        for (String line : text.substring(index, data).lines().skip(1).toList()) {
+            String[] entry = line.split(" ");
+            int size = Integer.parseInt(entry[0]);
+            files.put(entry[1], new String(response, position, size, UTF_8));
+            position += size;
+        }
+        Map<String, Output> outputs = new HashMap<>();
+        keys.forEach((name, key) -> {
+            String status = files.getOrDefault(name + ".r", "").strip();
+            if (!status.isEmpty()) {
+                outputs.put(
+                        key,
+                        Output.of(
+                                Integer.parseInt(status),
+                                files.getOrDefault(name + ".o", ""),
+                                files.getOrDefault(name + ".e", "")));
+            }
+        });
+        return outputs;
+    }
+
+    /** The response of a node with this clock and these outputs, by probe name. */
+    byte[] response(Instant now, Map<String, Output> outputs) {
+        StringBuilder index = new StringBuilder();
+        StringBuilder data = new StringBuilder();
+        outputs.forEach((name, output) -> Map.of(".o", output.out(), ".e", output.err(), ".r", output.status() + "\n")
+                .forEach((suffix, content) -> {
+                    index.append(content.getBytes(UTF_8).length + " " + name + suffix + "\n");
+                    data.append(content);
+                }));
+        return "\n%1$s hello 0 %2$d.%3$09d\n\n%1$s index\n%4$s%1$s data\n%5$s\n%1$s end\n"
+                .formatted(nonce, now.getEpochSecond(), now.getNano(), index, data)
+                .getBytes(UTF_8);
+    }
+}

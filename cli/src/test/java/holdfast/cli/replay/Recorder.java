@@ -1,0 +1,88 @@
+package holdfast.cli.replay;
+
+import holdfast.node.Command;
+import holdfast.node.Connection;
+import holdfast.node.Connector;
+import holdfast.node.Execution;
+import holdfast.node.HostKey;
+import holdfast.node.NodeException;
+import holdfast.node.Phase;
+import holdfast.node.Target;
+import holdfast.probe.OfferedAlgorithms;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+
+/**
+ * Passes commands on to real nodes and keeps the first output of each probe.
+ *
+ * @param nodes receives the output; safe for several threads
+ */
+record Recorder(Connector real, Map<String, Recording.Node> nodes) implements Connector {
+
+    @Override
+    public Connection open(Target target, Consumer<Phase> progress) throws NodeException {
+        Connection connection = real.open(target, progress);
+        return new Tap(
+                connection,
+                nodes.computeIfAbsent(
+                        target.name(),
+                        name -> new Recording.Node(
+                                connection.user(),
+                                connection.key().orElseThrow(),
+                                connection.offered().orElseThrow(),
+                                new ConcurrentSkipListMap<>())));
+    }
+
+    @Override
+    public void close() {
+        real.close();
+    }
+
+    private record Tap(Connection real, Recording.Node node) implements Connection {
+
+        @Override
+        public Execution execute(Command command) throws NodeException {
+            Execution execution = real.execute(command);
+            CollectProtocol.of(command)
+                    .ifPresent(script -> script.parse(execution.stdout()).forEach(node.probes()::putIfAbsent));
+            return execution;
+        }
+
+        @Override
+        public String address() {
+            return real.address();
+        }
+
+        @Override
+        public String user() {
+            return real.user();
+        }
+
+        @Override
+        public boolean byKey() {
+            return real.byKey();
+        }
+
+        @Override
+        public Optional<String> key() {
+            return real.key();
+        }
+
+        @Override
+        public Optional<OfferedAlgorithms> offered() {
+            return real.offered();
+        }
+
+        @Override
+        public Optional<HostKey> hostKey() {
+            return real.hostKey();
+        }
+
+        @Override
+        public void close() {
+            real.close();
+        }
+    }
+}

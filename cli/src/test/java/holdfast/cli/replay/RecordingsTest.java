@@ -1,0 +1,90 @@
+package holdfast.cli.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import holdfast.cli.GoldenTest;
+import holdfast.cli.Invocation;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The recordings match today's probes, and the checks find in them what was done to the nodes. */
+final class RecordingsTest {
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {Replay.PVE8, Replay.PVE8_FAULTY, Replay.PVE9, Replay.PVE9_FAULTY})
+    void recordingHasExactlyTheCurrentProbes(String name) {
+        Replay replay = Replay.of(name, directory);
+        RecordTool.COMMANDS.forEach(command -> replay.run(command.split(" ")));
+
+        Recording recording = Recording.named(name);
+        assertThat(recording.origin()).containsAnyOf("Proxmox VE " + name.charAt(3), "container lab");
+        assertThat(recording.nodes().values())
+                .flatExtracting(node -> node.probes().keySet())
+                .as("probes that no command runs any more: record again with lab/record")
+                .isSubsetOf(replay.used());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Replay.PVE8, Replay.PVE8_FAULTY, Replay.PVE9, Replay.PVE9_FAULTY})
+    void resultsAreAsExpected(String name) {
+        Invocation scan = Replay.of(name, directory).run("scan", "--format", "json");
+        StringBuilder results =
+                new StringBuilder("%d pass\n".formatted(scan.with("pass").size()));
+        for (String status : List.of("fail", "unknown", "skip")) {
+            scan.with(status).forEach(finding -> results.append(status + " " + finding + "\n"));
+        }
+        GoldenTest.compare("recorded-" + name, scan.code(), results.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Replay.PVE8, Replay.PVE9})
+    void healthyClusterHasNoFailureAndCanLoseANode(String name) {
+        Replay replay = Replay.of(name, directory);
+
+        assertThat(replay.run("scan", "--format", "json").with("fail")).isEmpty();
+        assertThat(replay.run("quorum").code()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Replay.PVE8_FAULTY, Replay.PVE9_FAULTY})
+    void everyPlantedFaultIsFound(String name) {
+        Replay replay = Replay.of(name, directory);
+
+        assertThat(replay.run("scan", "--format", "json").with("fail"))
+                .contains(
+                        "pve1 sshd.password-authentication",
+                        "pve1 sshd.root-login",
+                        "pve2 firewall.enabled",
+                        "pve2 time.synchronized",
+                        "cluster recorded access.expired-tokens",
+                        "cluster recorded access.token-expiry",
+                        "cluster recorded cluster.margin");
+        assertThat(replay.run("quorum", "--without", "pve1").code()).isEqualTo(1);
+    }
+
+    @Test
+    void changedProbeFailsAndSaysHowToRecordAgain() {
+        Recording current = Recording.named(Replay.PVE9);
+        NavigableMap<String, Recording.Node> nodes = new TreeMap<>();
+        current.nodes().forEach((name, node) -> {
+            NavigableMap<String, Recording.Output> probes = new TreeMap<>();
+            node.probes().forEach((key, output) -> probes.put(key.replaceFirst("^(time.state) .*", "$1 0"), output));
+            nodes.put(name, new Recording.Node(node.user(), node.key(), node.offered(), probes));
+        });
+        Replay outdated = new Replay("old", new Recording("", current.recordedAt(), nodes), directory);
+
+        assertThatThrownBy(() -> outdated.run("scan"))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll("old has no output for [time.state ", "lab/record");
+    }
+}

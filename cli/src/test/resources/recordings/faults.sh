@@ -1,0 +1,17 @@
+#!/bin/sh
+# Turns a healthy node of a TEST cluster into the node of a faulty recording. Run it as root on each of the three nodes, in order.
+set -eu
+
+# Password logins, also for root.
+printf 'PasswordAuthentication yes\nPermitRootLogin yes\n' >/etc/ssh/sshd_config.d/00-0-faults.conf
+systemctl reload ssh
+
+systemctl stop pve-firewall chrony
+
+case $(hostname) in
+    *1) # A token that has expired, and one that never does and has all of root's privileges.
+        pveum user token add root@pam old --expire 1700000000 >/dev/null
+        pveum user token add root@pam forever --privsep 0 >/dev/null
+        ;;
+    *3) systemctl stop corosync ;;
+esac
