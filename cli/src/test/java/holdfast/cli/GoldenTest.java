@@ -24,6 +24,7 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a person sees, file by file, with the exit code in the file's name; {@code -Dgolden.write=true} rewrites. */
@@ -75,6 +76,7 @@ public final class GoldenTest {
     }
 
     @Test
+    @Tag("integration")
     void aHealthyCluster() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             scanned("healthy", cluster);
@@ -82,6 +84,7 @@ public final class GoldenTest {
     }
 
     @Test
+    @Tag("integration")
     void aClusterWithTheFaultsOfTheDemo() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             scanned("faults", cluster);

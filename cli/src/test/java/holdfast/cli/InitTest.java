@@ -11,9 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** From one member to an inventory, a policy and a baseline. */
+@Tag("integration")
 class InitTest extends OwnState {
 
     private Invocation init(PracticeCluster cluster, String... more) {

@@ -50,8 +50,27 @@ public record Program(Path state, Function<Supplier<Connector>, Connector> conne
     }
 
     public Invocation runWithColumns(int columns, String... args) {
+        return run(columns, new ByteArrayOutputStream(), args);
+    }
+
+    /** Runs the action once, on the program's thread, when the text appears on standard error. */
+    public Invocation runAndReact(String text, Runnable action, String... args) {
+        ByteArrayOutputStream err = new ByteArrayOutputStream() {
+            private boolean seen;
+
+            @Override
+            public void flush() {
+                if (!seen && toString(UTF_8).contains(text)) {
+                    seen = true;
+                    action.run();
+                }
+            }
+        };
+        return run(100, err, args);
+    }
+
+    private Invocation run(int columns, ByteArrayOutputStream err, String... args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
         Terminal terminal = new Terminal(
                 new PrintStream(out, true, UTF_8),
                 new PrintStream(err, true, UTF_8),

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * reports, its journals. And a secret that it makes itself is in three places only: the answer that brings it, the
  * scripts that prove it, and the sink.
  */
+@Tag("integration")
 final class SecretsStayTest {
 
     /** Where Proxmox VE keeps secrets, beside those of {@link LargeAccess}. */

@@ -3,60 +3,69 @@ package holdfast.cli.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
+import holdfast.cli.replay.Replay;
 import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.PracticeCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** {@code holdfast access can} against embedded clusters, over real SSH. */
+/** {@code holdfast access can} on a recorded cluster, and on simulated nodes that fail. */
 final class AccessCanTest {
 
+    @TempDir
+    Path files;
+
     private static String said(PracticeCluster cluster, int code, String subject, String privilege, String path) {
-        Invocation said = AccessNodes.access(cluster, "can", subject, privilege, path);
+        return text(code, AccessNodes.access(cluster, "can", subject, privilege, path));
+    }
+
+    private static String said(Replay cluster, int code, String subject, String privilege, String path) {
+        return text(code, AccessNodes.access(cluster, "can", subject, privilege, path));
+    }
+
+    private static String text(int code, Invocation said) {
         assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);
         return said.out().lines().map(String::strip).reduce("", (one, other) -> one + " " + other);
     }
 
     @Test
-    void theAnswerNamesTheEntriesItFollowsFrom() throws IOException {
-        try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(2), AccessNodes.USER_CFG)) {
-            assertThat(said(cluster, 0, "alice@pve", "Sys.Modify", "/nodes/pve1"))
-                    .contains("ALLOWED", "Administrator on / by acl line 16 for @admins");
-            assertThat(said(cluster, 0, "bob@pve", "VM.PowerMgmt", "//vms/100/"))
-                    .contains("through pool web");
-            assertThat(said(cluster, 1, "bob@pve", "VM.PowerMgmt", "/vms/200")).contains("DENIED", "NoAccess");
-            assertThat(said(cluster, 1, "carol@pve", "VM.PowerMgmt", "/vms/100"))
-                    .contains("disabled");
-            assertThat(said(cluster, 0, "ci@pve!deploy", "VM.Backup", "/vms/100"))
-                    .contains("privilege separation");
-            assertThat(said(cluster, 1, "ci@pve!deploy", "VM.Backup", "/vms/101"))
-                    .contains("the token lacks");
-            assertThat(said(cluster, 1, "eve@pve", "VM.Audit", "/vms/999"))
-                    .contains("there is no user eve@pve", "there is no guest 999");
-            assertThat(said(cluster, 1, "alice@pve", "VM.Replicate", "/vms/100"))
-                    .as("a privilege of Proxmox VE 9 on 8")
-                    .contains("this release of Proxmox VE knows no privilege VM.Replicate");
-        }
+    void theAnswerNamesTheEntriesItFollowsFrom() {
+        Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
+        assertThat(said(cluster, 0, "alice@pve", "Sys.Modify", "/nodes/pve1"))
+                .contains("ALLOWED", "Administrator on / by acl line 16 for @admins");
+        assertThat(said(cluster, 0, "bob@pve", "VM.PowerMgmt", "//vms/100/")).contains("through pool web");
+        assertThat(said(cluster, 1, "bob@pve", "VM.PowerMgmt", "/vms/200")).contains("DENIED", "NoAccess");
+        assertThat(said(cluster, 1, "carol@pve", "VM.PowerMgmt", "/vms/100")).contains("disabled");
+        assertThat(said(cluster, 0, "ci@pve!deploy", "VM.Backup", "/vms/100")).contains("privilege separation");
+        assertThat(said(cluster, 1, "ci@pve!deploy", "VM.Backup", "/vms/101")).contains("the token lacks");
+        assertThat(said(cluster, 1, "eve@pve", "VM.Audit", "/vms/999"))
+                .contains("there is no user eve@pve", "there is no guest 999");
+        assertThat(said(cluster, 1, "alice@pve", "VM.Replicate", "/vms/100"))
+                .as("a privilege of Proxmox VE 9 on 8")
+                .contains("this release of Proxmox VE knows no privilege VM.Replicate");
     }
 
     @Test
-    void aMachineGetsTheSameAnswer() throws IOException {
-        try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(2), AccessNodes.USER_CFG)) {
-            JsonNode answer = AccessNodes.json(
-                    AccessNodes.access(cluster, "can", "alice@pve", "Sys.Modify", "/", "--format", "json"));
-            assertThat(answer.get("decision").asString()).isEqualTo("allowed");
-            assertThat(answer.get("complete").asBoolean()).isTrue();
-            JsonNode practice = answer.get("clusters").get(0);
-            assertThat(practice.get("members")).hasSize(2);
-            assertThat(practice.get("reasons")).hasSize(1);
-        }
+    void aMachineGetsTheSameAnswer() {
+        Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
+        JsonNode answer = AccessNodes.json(
+                AccessNodes.access(cluster, "can", "alice@pve", "Sys.Modify", "/", "--format", "json"));
+        assertThat(answer.get("decision").asString()).isEqualTo("allowed");
+        assertThat(answer.get("complete").asBoolean()).isTrue();
+        JsonNode practice = answer.get("clusters").get(0);
+        assertThat(practice.get("members")).hasSize(2);
+        assertThat(practice.get("reasons")).hasSize(1);
     }
 
     @Test
+    @Tag("integration")
     void oneMemberSpeaksForItsCluster() throws IOException {
         try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(3), AccessNodes.USER_CFG)) {
             cluster.node(2).fault(new Fault.HangInAuthentication());
@@ -69,6 +78,7 @@ final class AccessCanTest {
     }
 
     @Test
+    @Tag("integration")
     void whereMembersDisagreeNothingIsSure() throws IOException {
         try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(3), AccessNodes.USER_CFG)) {
             cluster.node(3).file("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
@@ -82,6 +92,7 @@ final class AccessCanTest {
     }
 
     @Test
+    @Tag("integration")
     void everyClusterAndEveryStandaloneNodeAnswersForItself() throws IOException {
         try (PracticeCluster fleet = AccessNodes.with(PracticeCluster.fleet(2, 1, 2), AccessNodes.USER_CFG)) {
             fleet.node(3).file("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
@@ -97,6 +108,7 @@ final class AccessCanTest {
 
     /** Both sites have a pve2 and neither answers: one of them is a cluster's that nobody has heard of. */
     @Test
+    @Tag("integration")
     void twoSilentNodesAreNotTheSameMember() throws IOException {
         try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(2), AccessNodes.USER_CFG)) {
             String one = "    pve2.one.example: { ansible_host: 127.0.0.1, ansible_port: 1 }\n";

@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code holdfast access failures}, and the checks that judge by the same count, on lines as sshd and pvedaemon write them. */
+@Tag("integration")
 final class AccessFailuresTest {
 
     private final StringBuilder journal = new StringBuilder();

@@ -6,15 +6,19 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import holdfast.cli.Invocation;
+import holdfast.cli.replay.Replay;
 import holdfast.lab.embedded.PracticeCluster;
 import holdfast.lab.embedded.PracticeNode;
 import holdfast.report.AccessReport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Embedded clusters with users, and {@code holdfast access} over them. */
@@ -55,6 +59,25 @@ public final class AccessNodes {
                     .file("/etc/pve/storage.cfg", "dir: local\n\tpath /var/lib/vz\n\nzfspool: tank\n\tpool tank\n");
         }
         return cluster;
+    }
+
+    /** A recorded cluster with this {@code user.cfg}, two storages and six guests. */
+    static Replay recorded(Path directory, String users) {
+        String guests = Stream.of(100, 101, 102, 200, 201, 202)
+                .map(id ->
+                        "\"%d\": { \"node\": \"pve%d\", \"type\": \"qemu\", \"version\": 1 }".formatted(id, id / 100))
+                .collect(Collectors.joining(",\n"));
+        return with(Replay.of(Replay.PVE8, directory), users)
+                .section("access.files", "storages", "local\ntank")
+                .section("access.files", "guests", "{\"version\": 3, \"ids\": {\n%s}}".formatted(guests));
+    }
+
+    static Replay with(Replay cluster, String users) {
+        return cluster.section("access.files", "users", users);
+    }
+
+    static Invocation access(Replay cluster, String... more) {
+        return cluster.run(Stream.concat(Stream.of("access"), Stream.of(more)).toArray(String[]::new));
     }
 
     public static Invocation access(PracticeCluster cluster, String... more) {

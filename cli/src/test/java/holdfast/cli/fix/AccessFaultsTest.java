@@ -25,11 +25,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** The checks of access find every fault of the large practice cluster with its culprits, and nobody else. */
+@Tag("integration")
 final class AccessFaultsTest {
 
     private static final Pattern SUBJECT = Pattern.compile("[\\w.-]+@[a-z]+(?:![\\w-]+)?|(?<!\\w)@[\\w-]+");

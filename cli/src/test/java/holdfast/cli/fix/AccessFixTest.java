@@ -20,9 +20,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Fixes of users, tokens and rights, on members that share them and keep them as pveum does. */
+@Tag("integration")
 final class AccessFixTest extends OwnState {
 
     private static List<String> lines(PracticeCluster cluster, String like) throws IOException {

@@ -21,9 +21,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An inventory that has a second name for a machine: the machine is changed once, and is one member. */
+@Tag("integration")
 final class AliasedNodeTest extends OwnState {
 
     private static final String SAME = "pve1-ip is pve1: the same machine by host key and machine-id";

@@ -18,11 +18,13 @@ import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.keyprovider.KeyPairProvider;
 import org.apache.sshd.server.SshServer;
 import org.apache.sshd.server.forward.AcceptAllForwardingFilter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A fix holds a tunnel for each node, and needs another one before the node's timer runs out. */
 @Timeout(300)
+@Tag("integration")
 final class BehindJumpHostTest extends OwnState {
 
     /** The canary, ten for the tunnels that any jump host is asked for, and two who wait. */

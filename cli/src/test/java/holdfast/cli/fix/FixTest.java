@@ -33,12 +33,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** {@code holdfast fix} over real SSH, on embedded nodes: what it promises of one node and one cluster. */
+@Tag("integration")
 final class FixTest extends OwnState {
 
     private String[] servers() throws IOException {

@@ -20,9 +20,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code holdfast fix} on fleets of embedded nodes: who is changed when, who is left alone, and how it goes on. */
+@Tag("integration")
 final class FleetTest extends OwnState {
 
     private static final String[] STOPPED = {"--checks", "pveproxy.listening"};

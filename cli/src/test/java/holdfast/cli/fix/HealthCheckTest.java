@@ -13,9 +13,11 @@ import holdfast.lab.embedded.PracticeCluster;
 import holdfast.lab.embedded.PracticeNode;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The health check before and after a guarded change. */
+@Tag("integration")
 final class HealthCheckTest extends OwnState {
 
     private static final String TIMED_OUT = "ssh: connect to host 192.0.2.12 port 22: Connection timed out\n";

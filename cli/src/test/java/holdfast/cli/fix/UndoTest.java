@@ -41,9 +41,11 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever {@code fix} mends by itself, {@code undo} takes back, under each policy that changes what is written. */
+@Tag("integration")
 final class UndoTest extends OwnState {
 
     private static final String TOKEN_WITHOUT_SEPARATION = """

@@ -13,9 +13,11 @@ import holdfast.lab.embedded.PracticeNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that received the backup script which opens the live database. */
+@Tag("integration")
 final class WithdrawnScriptTest extends OwnState {
 
     static final String PATH = "/etc/holdfast/backup.sh";

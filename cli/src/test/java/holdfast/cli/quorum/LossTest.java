@@ -15,10 +15,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** {@code holdfast quorum --without}, beside the votes: whether Ceph and the guests can go on, on embedded clusters. */
+@Tag("integration")
 final class LossTest {
 
     private static Invocation quorum(PracticeCluster cluster, String... more) {

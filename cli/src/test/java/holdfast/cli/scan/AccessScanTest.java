@@ -17,11 +17,13 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A scan of a cluster with 200 users and 60 tokens names who it was told is at fault. */
+@Tag("integration")
 final class AccessScanTest {
 
     private static final Map<AccessFault, String> CHECKS = new EnumMap<>(Map.ofEntries(

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What a scan takes, counted: time depends on the machine, this does not. A limit in {@code cost.properties} is a tenth above what was
  * counted when it was set; who raises one says in his commit what for.
  */
+@Tag("integration")
 final class CostTest {
 
     /** The most that do not take turns at their backup server. */

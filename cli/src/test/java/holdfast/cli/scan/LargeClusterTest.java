@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A scan asks no more at a time of what the members of a cluster share than that bears. */
+@Tag("integration")
 final class LargeClusterTest extends OwnState {
 
     private static Invocation scan(PracticeCluster cluster, String check) {

@@ -7,10 +7,12 @@ import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.PracticeCluster;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** A cluster is judged as soon as it looks whole; who comes later counts all the same. */
+@Tag("integration")
 final class LateMemberTest extends OwnState {
 
     @Test

@@ -7,9 +7,11 @@ import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.PracticeCluster;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scan after scan in one process takes no more of it; {@code bench/storm} lets there be 200. */
+@Tag("integration")
 final class ManyScansTest extends OwnState {
 
     private static final int SCANS = Integer.getInteger("storm.scans", 20);

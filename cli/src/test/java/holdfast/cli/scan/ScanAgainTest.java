@@ -7,10 +7,12 @@ import holdfast.cli.OwnState;
 import holdfast.lab.embedded.PracticeCluster;
 import holdfast.lab.embedded.PracticeNode;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** What goes to a node and back when it has been asked before, and that no verdict is another for it. */
+@Tag("integration")
 final class ScanAgainTest extends OwnState {
 
     private static final String CHECK = "sshd.password-authentication";

@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code scan --discover}: the inventory against what embedded clusters say of their members. */
+@Tag("integration")
 final class ScanDiscoverTest {
 
     @TempDir

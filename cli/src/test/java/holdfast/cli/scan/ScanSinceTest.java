@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
 import holdfast.cli.OwnState;
-import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.cli.Program;
+import holdfast.cli.replay.Replay;
 import holdfast.notify.Notice;
 import holdfast.report.ReportFormat;
 import holdfast.report.json.DriftReport;
@@ -18,56 +18,35 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Scans that are stored, approved, compared and told, on practice nodes that change between them. */
+/** Scans that are stored, approved, compared and told, on recorded nodes that change between them. */
 class ScanSinceTest extends OwnState {
 
     private static final String CHECKS = "sshd.*,firewall.enabled,time.synchronized,cluster.quorum";
 
-    private static PracticeCluster cluster;
+    private Replay cluster;
 
-    @BeforeAll
-    static void start() throws IOException {
-        cluster = PracticeCluster.start(2);
+    @BeforeEach
+    void start() {
+        cluster = Replay.of(Replay.PVE8, directory).only("pve1", "pve2");
     }
 
-    @AfterAll
-    static void end() {
-        cluster.close();
-    }
-
-    @AfterEach
-    void forget() {
-        mend();
+    @Override
+    public Program program() {
+        return cluster.program();
     }
 
     private Invocation scan(String... more) {
-        return program()
-                .run(Stream.concat(
-                                Stream.of(
-                                        "scan",
-                                        "-i",
-                                        cluster.inventory().toString(),
-                                        "-F",
-                                        cluster.sshConfig().toString(),
-                                        "--checks",
-                                        CHECKS),
-                                Stream.of(more))
-                        .toArray(String[]::new));
+        return cluster.run(Stream.concat(Stream.of("scan", "--checks", CHECKS), Stream.of(more))
+                .toArray(String[]::new));
     }
 
-    private static void spoil() {
-        cluster.node(2).file("/state/pve-firewall", "inactive");
-    }
-
-    private static void mend() {
-        cluster.node(2).file("/state/pve-firewall", "active").withoutFaults();
+    private void stopFirewall() {
+        cluster.fault("pve2", "firewall.");
     }
 
     private static List<String> differences(JsonNode drift) {
@@ -87,12 +66,12 @@ class ScanSinceTest extends OwnState {
         assertThat(first.err()).contains("no earlier run");
         assertThat(first.code()).isZero();
         assertThat(scan("--since", "last").out()).contains("since the last run").contains("nothing has changed");
-        spoil();
+        stopFirewall();
         Invocation worse = scan("--since", "last");
         assertThat(worse.out()).contains("1 newly failing").contains("pve2  newly failing  firewall.enabled  high");
         Invocation json = scan("--since", "last", "--format", "json");
         assertThat(json.json().at("/drift/any").asBoolean()).isFalse();
-        mend();
+        cluster.restore();
         assertThat(differences(
                         scan("--since", "last", "--format", "json").json().path("drift")))
                 .containsExactly("fixed pve2 firewall.enabled");
@@ -101,60 +80,48 @@ class ScanSinceTest extends OwnState {
     /** A pipeline wants to know what is not as it was approved, and not again what was known then. */
     @Test
     void withFailOnDriftOnlyDriftFails() {
-        spoil();
+        stopFirewall();
         assertThat(scan().code()).isEqualTo(1);
         Invocation approved = program().run("approve", "last", "--why", "known since the move", "--who", "anna");
         assertThat(approved.err()).isEmpty();
         assertThat(approved.code()).isZero();
         assertThat(approved.out()).contains("by anna: known since the move");
         assertThat(scan("--since", "approved", "--fail-on-drift").code()).isZero();
-        mend();
+        cluster.restore();
         assertThat(scan("--since", "approved", "--fail-on-drift").code()).isZero();
         assertThat(scan("--since", "approved", "--fail-on-drift", "any").code()).isEqualTo(1);
-        cluster.node(1).file("/state/pve-firewall", "inactive");
-        try {
-            Invocation worse = scan("--since", "approved", "--fail-on-drift");
-            assertThat(worse.out()).contains("since the approved run");
-            assertThat(worse.code()).isEqualTo(1);
-        } finally {
-            cluster.node(1).file("/state/pve-firewall", "active");
-        }
+        cluster.fault("pve1", "firewall.");
+        Invocation worse = scan("--since", "approved", "--fail-on-drift");
+        assertThat(worse.out()).contains("since the approved run");
+        assertThat(worse.code()).isEqualTo(1);
     }
 
     /** Half a fleet is compared with the approval of the whole; the other half is not gone. */
     @Test
     void aLimitedScanIsComparedWithTheApprovedWhole() {
-        assertThat(program()
-                        .run(
-                                "scan",
-                                "-i",
-                                cluster.inventory().toString(),
-                                "-F",
-                                cluster.sshConfig().toString())
-                        .code())
-                .isLessThan(2);
+        assertThat(cluster.only("pve1", "pve2", "pve3").run("scan").code()).isLessThan(2);
         assertThat(program().run("approve", "last", "--why", "as built").code()).isZero();
-        spoil();
+        stopFirewall();
         Invocation part = scan("-l", "pve2", "--since", "approved", "--format", "json");
         assertThat(differences(part.json().path("drift"))).containsExactly("failing pve2 firewall.enabled");
     }
 
     @Test
     void whoWantsTheApprovedRunAndHasNoneIsToldBeforeAnythingIsContacted() {
-        int before = cluster.node(1).commands().size();
+        int before = cluster.logins();
         Invocation none = scan("--since", "approved");
         assertThat(none.code()).isEqualTo(2);
         assertThat(none.err()).contains("holdfast approve last --why");
         assertThat(scan("--since", "20200101").code()).isEqualTo(2);
         assertThat(scan("--fail-on-drift").err()).contains("--since last");
-        assertThat(cluster.node(1).commands()).hasSize(before);
+        assertThat(cluster.logins()).isEqualTo(before);
     }
 
     @Test
     void storedRunsAreShownConvertedAndCompared() throws IOException {
         Path report = directory.resolve("one.json");
         assertThat(scan("--report", "json=" + report).code()).isZero();
-        spoil();
+        stopFirewall();
         scan();
         Invocation shown = program().run("report", "show", "last");
         assertThat(shown.err()).isEmpty();
@@ -207,7 +174,7 @@ class ScanSinceTest extends OwnState {
     /** Nothing to compare with is not the same as nothing changed. */
     @Test
     void aPipelineWithoutAnEarlierRunIsNotGreen() {
-        spoil();
+        stopFirewall();
         Invocation first = scan("--since", "last", "--fail-on-drift", "--quiet");
         assertThat(first.code()).isEqualTo(1);
         assertThat(first.err()).contains("no earlier run");
@@ -216,7 +183,7 @@ class ScanSinceTest extends OwnState {
     /** The promise was not kept, however often that was said. */
     @Test
     void anExpiredWaiverFailsAlsoWhereOnlyDriftDoes() throws IOException {
-        spoil();
+        stopFirewall();
         Path policy = Files.writeString(directory.resolve("policy.yml"), """
                 waivers:
                   - {check: firewall.enabled, nodes: [pve2], reason: r, owner: ops, expires: 2026-01-31}
@@ -230,7 +197,7 @@ class ScanSinceTest extends OwnState {
     /** Whoever runs it again, or reads the log, must not learn the address. */
     @Test
     void aWebhooksAddressIsNotPrinted() {
-        spoil();
+        stopFirewall();
         for (String way : List.of("webhook=https://localhost:1/T0PSECRET", "https://localhost:1/T0PSECRET?a=b")) {
             Invocation run = scan("--notify", way);
             assertThat(run.out()).doesNotContain("T0PSECRET");
@@ -241,7 +208,7 @@ class ScanSinceTest extends OwnState {
     @Test
     void whatIsPrintedAndToldIsAsItsSchemaWantsIt() throws IOException {
         scan("--notify", command());
-        spoil();
+        stopFirewall();
         Invocation report = scan("--since", "last", "--format", "json", "--notify", command());
         assertThat(report.json().path("drift").path("differences")).hasSize(1);
         assertThat(JsonSchemas.errors(JsonReport.SCHEMA_RESOURCE, report.out())).isEmpty();
@@ -268,7 +235,7 @@ class ScanSinceTest extends OwnState {
     /** Every format comes out of a scan, and out of the store. */
     @Test
     void aRunIsReportedInEveryFormat() throws IOException {
-        spoil();
+        stopFirewall();
         List<String> options = new ArrayList<>();
         for (String format : ReportFormat.labels()) {
             options.addAll(List.of("--report", format + "=" + directory.resolve("fleet." + format)));
@@ -291,7 +258,7 @@ class ScanSinceTest extends OwnState {
     /** What comes out of the store is what was stored. */
     @Test
     void aStoredRunIsTheSameReport() {
-        spoil();
+        stopFirewall();
         String printed = scan("--format", "json").out();
         assertThat(program().run("report", "show", "last", "--format", "json").out())
                 .isEqualTo(printed);
@@ -318,14 +285,14 @@ class ScanSinceTest extends OwnState {
     void newsAreToldOnceEach() throws IOException {
         scan("--notify", command());
         assertThat(told()).isEmpty();
-        spoil();
+        stopFirewall();
         scan("--notify", command());
         scan("--notify", command());
         assertThat(told()).hasSize(1);
         JsonNode notice = told().get(0);
         assertThat(notice.path("headline").asString()).isEqualTo("holdfast: 1 newly failing");
         assertThat(notice.at("/events/0/check").asString()).isEqualTo("firewall.enabled");
-        mend();
+        cluster.restore();
         scan("--notify", command());
         assertThat(told()).hasSize(2);
         assertThat(told().get(1).at("/events/0/event").asString()).isEqualTo("ended");
@@ -335,7 +302,7 @@ class ScanSinceTest extends OwnState {
     @Test
     void whatWasNotDeliveredIsTriedAgainWithTheNextRun() throws IOException {
         scan("--notify", command());
-        spoil();
+        stopFirewall();
         Path blocker = Files.createDirectory(directory.resolve("told"));
         Invocation failed = scan("--notify", command());
         assertThat(failed.code()).isEqualTo(3);
@@ -366,10 +333,10 @@ class ScanSinceTest extends OwnState {
     @Test
     void aNodeThatIsDownIsToldOnceAndNotAsManyFailures() throws IOException {
         scan("--notify", command());
-        cluster.node(2).fault(new Fault.CutOff());
+        cluster.down("pve2");
         scan("--notify", command());
         scan("--notify", command());
-        mend();
+        cluster.restore();
         scan("--notify", command());
         List<String> events = new ArrayList<>();
         told().forEach(notice -> notice.path("events")
@@ -381,7 +348,7 @@ class ScanSinceTest extends OwnState {
 
     @Test
     void mistakesInTheWaysAreToldBeforeAnythingIsContacted() {
-        int before = cluster.node(1).commands().size();
+        int before = cluster.logins();
         for (String way : List.of(
                 "mail", "mail=", "mail=-oQ/tmp", "webhook=http://example.com/", "webhook=@/nowhere", "pigeon=home")) {
             Invocation refused = scan("--notify", way);
@@ -390,7 +357,7 @@ class ScanSinceTest extends OwnState {
         }
         assertThat(scan("--notify-on", "drift").code()).isEqualTo(2);
         assertThat(scan("--notify", command(), "--notify-on", "drfit").err()).contains("drift");
-        assertThat(cluster.node(1).commands()).hasSize(before);
+        assertThat(cluster.logins()).isEqualTo(before);
     }
 
     // ------------------------------------------------------------------ the store

@@ -8,9 +8,11 @@ import holdfast.lab.embedded.PracticeNode;
 import java.io.IOException;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The script that asks a node's sshd: what it cannot find out leaves the verdict open. */
+@Tag("integration")
 final class SshdScanTest {
 
     private static final String MATCH = "Match Group staff\n    PermitRootLogin no\n";

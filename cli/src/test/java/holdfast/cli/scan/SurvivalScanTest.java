@@ -7,10 +7,12 @@ import holdfast.cli.Invocation;
 import holdfast.lab.embedded.PracticeCluster;
 import holdfast.lab.embedded.PracticeNode;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One thing at a time that a node, or its cluster, would not survive; each is found where it is, and nothing else. */
+@Tag("integration")
 final class SurvivalScanTest {
 
     private static final String CHECKS = "host.boots,storage.redundancy,cluster.versions,cluster.member-login";

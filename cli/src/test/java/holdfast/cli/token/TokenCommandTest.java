@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** {@code holdfast token} against embedded clusters, over real SSH: what each verb does, and what it refuses. */
+@Tag("integration")
 final class TokenCommandTest extends OwnState {
 
     private static final String ID = "olga.operator@pve!deploy";
