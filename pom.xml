@@ -47,9 +47,10 @@
     <sshd.version>2.20.0</sshd.version>
     <surefire-report-parser.version>3.5.4</surefire-report-parser.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <!-- Tests that need more than a JDK: a Docker engine, node_exporter, a PostgreSQL server, systemd's tools, a browser,
-         Ansible, shellcheck,perlcritic, lintian, Exim, other shells. ./verify installs what it takes and clears this. -->
-    <excludedGroups>age,containers,prometheus,postgresql,systemd,chromium,ansible,shellcheck,lintian,exim,shells,netns</excludedGroups>
+    <!-- ./mvnw verify runs only the tests without a tag. ./verify installs what the others need and replaces this. -->
+    <excludedGroups>any()</excludedGroups>
+    <!-- -Dtest=NAME names a class of one module. ./verify fails when no test has run at all. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <!-- How many processes a module's tests are spread over. With more than there are cores, practice nodes answer later
          than the program waits for them. -->
     <test.forks>2</test.forks>
