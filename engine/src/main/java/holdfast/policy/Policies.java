@@ -26,14 +26,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** A profile with the policy file merged over it: what the {@code holdfast:} maps of the inventory refine. */
 public final class Policies {
 
     private static final String DEFAULT_PROFILE = "baseline";
+    private static final Map<String, Map<String, Setting>> PROFILES =
+            PolicyKeys.PROFILES.stream().collect(Collectors.toUnmodifiableMap(name -> name, Policies::profile));
 
     private final Map<String, Setting> file;
-    private final Map<String, Map<String, Setting>> profiles = new LinkedHashMap<>();
     private final List<String> notices = new ArrayList<>();
 
     /** By what the inventory says: thousands of hosts share a few. */
@@ -41,7 +43,6 @@ public final class Policies {
 
     private Policies(Map<String, Setting> file) {
         this.file = file;
-        PolicyKeys.PROFILES.forEach(name -> profiles.put(name, profile(name)));
     }
 
     /** The baseline profile and nothing over it. */
@@ -126,7 +127,7 @@ public final class Policies {
     private Policy overItsProfile(Map<String, Setting> settings) {
         Setting named = settings.get("profile");
         String profile = named == null ? DEFAULT_PROFILE : (String) named.value();
-        Map<String, Setting> all = new LinkedHashMap<>(profiles.getOrDefault(profile, Map.of()));
+        Map<String, Setting> all = new LinkedHashMap<>(PROFILES.getOrDefault(profile, Map.of()));
         all.putAll(settings);
         return PolicyReader.policy(all);
     }
