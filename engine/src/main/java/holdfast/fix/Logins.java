@@ -9,6 +9,7 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /** New logins, the only proof that a door is open: by this run's user and by break-glass users. */
@@ -19,10 +20,23 @@ final class Logins {
     private static final Pattern SILENCE =
             Pattern.compile("refused|timed out|no answer|no route to host", Pattern.CASE_INSENSITIVE);
 
+    /** Waits between two attempts. */
+    interface Sleeper {
+        void sleep(long millis) throws InterruptedException;
+    }
+
     private final Sessions sessions;
+    private final LongSupplier nanoTime;
+    private final Sleeper sleeper;
 
     Logins(Sessions sessions) {
+        this(sessions, System::nanoTime, Thread::sleep);
+    }
+
+    Logins(Sessions sessions, LongSupplier nanoTime, Sleeper sleeper) {
         this.sessions = sessions;
+        this.nanoTime = nanoTime;
+        this.sleeper = sleeper;
     }
 
     /**
@@ -46,7 +60,7 @@ final class Logins {
         return root(user.equals(self) ? sessions : sessions.withoutPassword(), other, true, until);
     }
 
-    private static Optional<String> root(Sessions sessions, Target target, boolean byKey, long until)
+    private Optional<String> root(Sessions sessions, Target target, boolean byKey, long until)
             throws InterruptedException {
         try (RootSession session = open(sessions, target, until)) {
             if (byKey && !session.login().byKey()) {
@@ -69,19 +83,18 @@ final class Logins {
      * that, sshd(8)) does not answer or refuses the connection: that is tried again. Nothing else is: a failed login is
      * held against our address (PerSourcePenalties, sshd_config(5)).
      */
-    private static RootSession open(Sessions sessions, Target target, long until)
-            throws NodeException, InterruptedException {
-        long reloading = System.nanoTime() + RELOADING.toNanos();
+    private RootSession open(Sessions sessions, Target target, long until) throws NodeException, InterruptedException {
+        long reloading = nanoTime.getAsLong() + RELOADING.toNanos();
         while (true) {
             try {
                 return sessions.openUrgently(target, phase -> {});
             } catch (NodeException e) {
-                long now = System.nanoTime();
+                long now = nanoTime.getAsLong();
                 boolean moment = now - reloading < 0;
                 if (e.phase() != Phase.CONNECT || !(moment || (isSilence(e) && now - until < 0))) {
                     throw e;
                 }
-                Thread.sleep(moment ? 300 : 2000);
+                sleeper.sleep(moment ? 300 : 2000);
             }
         }
     }

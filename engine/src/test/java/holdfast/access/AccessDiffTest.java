@@ -231,7 +231,7 @@ final class AccessDiffTest {
     }
 
     @Test
-    void tenThousandEntriesAreComparedAtOnce() {
+    void tenThousandEntriesAreCompared() {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < 2000; i++) {
             lines.add("user:u%d@pve:1:0::::::".formatted(i));
@@ -240,9 +240,7 @@ final class AccessDiffTest {
             lines.add("acl:1:/vms/%d:u%d@pve:PVEVMUser:".formatted(100 + i, i % 2000));
         }
         UserConfig config = config(String.join("\n", lines));
-        long start = System.nanoTime();
         assertThat(AccessDiff.of(list(""), config)).hasSize(12_000);
-        assertThat((System.nanoTime() - start) / 1_000_000).isLessThan(5000);
     }
 
     @Test

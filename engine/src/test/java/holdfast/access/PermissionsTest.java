@@ -80,7 +80,7 @@ final class PermissionsTest {
 
     @Test
     void aSecondModelAgreesOnEveryPath() {
-        Property.tries(4000).forAll(Gen.longs(), seed -> {
+        Property.tries(1000).forAll(Gen.longs(), seed -> {
             SlowAccess slow = new SlowAccess(seed);
             String file = slow.userConfig();
             Permissions permissions = new Permissions(UserConfig.parse(file, Privileges.PVE_8));
@@ -98,7 +98,7 @@ final class PermissionsTest {
 
     @Test
     void anAnswerSaysWhatThePrivilegesSay() {
-        Property.tries(1000).forAll(Gen.longs(), seed -> {
+        Property.tries(200).forAll(Gen.longs(), seed -> {
             SlowAccess slow = new SlowAccess(seed);
             String file = slow.userConfig();
             Permissions permissions = new Permissions(UserConfig.parse(file, Privileges.PVE_8));

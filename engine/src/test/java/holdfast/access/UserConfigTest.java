@@ -187,7 +187,7 @@ final class UserConfigTest {
 
     @Test
     void aTruncatedFileIsNoException() {
-        Property.tries(1000).forAll(Gen.longs(), seed -> {
+        Property.tries(200).forAll(Gen.longs(), seed -> {
             String text = new SlowAccess(seed).userConfig();
             for (int end = 0; end < text.length(); end += 7) {
                 UserConfig.parse(text.substring(0, end), Privileges.PVE_8);

@@ -37,8 +37,9 @@ final class VaultPasswordTest {
     })
     void aProgramThatGivesNoneIsToldByItsReason(String script, String why) throws IOException {
         Path program = program(script);
+        Duration limit = Duration.ofSeconds(script.contains("sleep") ? 1 : 60);
 
-        assertThatThrownBy(() -> VaultPassword.read(program, "default", Duration.ofSeconds(1)))
+        assertThatThrownBy(() -> VaultPassword.read(program, "default", limit))
                 .isInstanceOf(NotOpened.class)
                 .hasMessage(why);
     }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -43,31 +44,34 @@ final class LoginsTest {
         public void close() {}
     }
 
+    /** How much time passed on a simulated clock, which only advances between attempts. */
     private static Duration tried(Door door, Duration window) throws InterruptedException {
-        long start = System.nanoTime();
-        assertThat(new Logins(new Sessions(door, Optional.empty(), Clock.systemUTC()))
-                        .own(NODE, start + window.toNanos()))
-                .contains(door.failure.why());
-        return Duration.ofNanos(System.nanoTime() - start);
+        AtomicLong now = new AtomicLong();
+        Logins logins = new Logins(
+                new Sessions(door, Optional.empty(), Clock.systemUTC()),
+                now::get,
+                millis -> now.addAndGet(Duration.ofMillis(millis).toNanos()));
+        assertThat(logins.own(NODE, window.toNanos())).contains(door.failure.why());
+        return Duration.ofNanos(now.get());
     }
 
     @Test
     void aPortThatRefusesIsTriedUntilTheTimeIsOver() throws InterruptedException {
         Door door = new Door(Phase.CONNECT, new ConnectException("Connection refused"), "connection refused");
-        assertThat(tried(door, Duration.ofSeconds(6))).isGreaterThan(Duration.ofSeconds(6));
+        assertThat(tried(door, Duration.ofSeconds(6))).isBetween(Duration.ofSeconds(6), Duration.ofSeconds(8));
         assertThat(door.knocks).hasValueGreaterThan(3);
     }
 
     @Test
     void silenceIsTriedUntilTheTimeIsOver() throws InterruptedException {
         Door door = new Door(Phase.CONNECT, new TimeoutException(), "no answer within 10 s");
-        assertThat(tried(door, Duration.ofSeconds(5))).isGreaterThan(Duration.ofSeconds(5));
+        assertThat(tried(door, Duration.ofSeconds(5))).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(7));
     }
 
     @Test
     void whoeverIsTurnedAwayKnocksOnce() throws InterruptedException {
         Door door = new Door(Phase.AUTHENTICATE, new IllegalStateException(), "permission denied (publickey)");
-        assertThat(tried(door, Duration.ofSeconds(30))).isLessThan(Duration.ofSeconds(3));
+        assertThat(tried(door, Duration.ofSeconds(30))).isZero();
         assertThat(door.knocks).hasValue(1);
     }
 }

@@ -3,6 +3,7 @@ package holdfast.fix;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -43,9 +44,22 @@ final class StepsTest {
         Files.createDirectories(node.resolve("var/lib"));
         // Nothing of the machine underneath is asked or told.
         for (String name : List.of("logger", "systemctl", "systemd-run")) {
-            Path command = Files.writeString(node.resolve("bin/" + name), "#!/bin/sh\nexit 0\n");
-            Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwxr-xr-x"));
+            program(name, "exit 0");
         }
+    }
+
+    private void program(String name, String script) throws IOException {
+        Path command = Files.writeString(node.resolve("bin/" + name), "#!/bin/sh\n" + script + "\n");
+        Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    /** Stops the node's timers: {@code sleep 1} lasts until the returned file is deleted, and 20 ms from then on. */
+    private Path stopTimers() throws IOException {
+        Path stopped = Files.createFile(node.resolve("timers-stopped"));
+        program("sleep", """
+        [ "$1" = 1 ] || exec /bin/sleep "$1"
+        while /bin/sleep 0.02; [ -e '%s' ]; do :; done""".formatted(stopped));
+        return stopped;
     }
 
     private record Said(int exit, String output) {}
@@ -64,7 +78,7 @@ final class StepsTest {
                 .replace("/etc/systemd", node + "/etc/systemd")
                 .replace("/etc/pve", node + "/etc/pve")
                 .replace("PATH=/usr/sbin:", "PATH=" + node + "/bin:/usr/sbin:")
-                .replace("sleep 3\n", "sleep 0.1\n");
+                .replace("then sleep 3;", "then sleep 0;");
     }
 
     private Said sh(String script) {
@@ -199,6 +213,7 @@ final class StepsTest {
 
     @Test
     void aLockThatWasLeftBehindAfterTheEndIsTakenOver() throws IOException {
+        program("sleep", "exit 0");
         prepare(RUN);
         assertThat(sh(script(RUN).call("confirm")).output()).contains("@outcome confirmed");
         assertThat(base().resolve("lock")).doesNotExist();
@@ -471,30 +486,35 @@ final class StepsTest {
     }
 
     @Test
-    void theTimerPutsBackByItself() throws IOException, InterruptedException {
+    void theTimerPutsBackByItself() throws Exception {
+        Path stopped = stopTimers();
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
         assertThat(sh(script(RUN).call("arm", "1", "1")).output()).isEqualTo("@armed 1 1\n");
         assertThat(sh(script(RUN).call("status")).output()).contains("@guard alive");
         put(RUN, 0, file, Optional.of("b\n"));
-        for (int i = 0; i < 100 && !Files.exists(state(RUN).resolve("restored")); i++) {
-            Thread.sleep(100);
-        }
+        Files.delete(stopped);
+        Await.until("the files are restored", () -> Files.exists(state(RUN).resolve("restored")));
         assertThat(file).content().isEqualTo("a\n");
         assertThat(sh(script(RUN).call("status")).output()).contains("@outcome undone");
     }
 
     @Test
-    void aTimerThatWasStoppedStaysQuiet() throws IOException, InterruptedException {
+    void aTimerThatWasStoppedStaysQuiet() throws Exception {
+        Path stopped = stopTimers();
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
-        sh(script(RUN).call("arm", "1", "1").call("arm", "2", "60").call("disarm", "1"));
+        sh(script(RUN).call("arm", "1", "1").call("arm", "2", "6000"));
+        String first = Files.readString(state(RUN).resolve("guard.1.pid"));
+        String second = Files.readString(state(RUN).resolve("guard.2.pid"));
+        sh(script(RUN).call("disarm", "1"));
         put(RUN, 0, file, Optional.of("b\n"));
-        Thread.sleep(2500);
+        Files.delete(stopped);
+        Await.processEnded(first);
         assertThat(file).content().isEqualTo("b\n");
         assertThat(sh(script(RUN).call("status")).output()).contains("@outcome open", "@guard alive");
         sh(script(RUN).call("confirm"));
-        Thread.sleep(1500);
+        Await.processEnded(second);
         assertThat(sh(script(RUN).call("status")).output())
                 .contains("@outcome confirmed")
                 .doesNotContain("@guard");

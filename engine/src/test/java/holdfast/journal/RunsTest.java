@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -252,6 +253,7 @@ final class RunsTest {
 
     /** Only root can give a directory away. */
     @Test
+    @Tag("integration")
     void aDirectoryOfSomeoneElseIsRefused() throws IOException {
         Path theirs = Files.createDirectory(temporary.resolve("theirs"));
         Assumptions.assumeTrue(Integer.valueOf(0).equals(Files.getAttribute(theirs, "unix:uid")));

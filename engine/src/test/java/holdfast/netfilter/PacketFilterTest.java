@@ -11,7 +11,8 @@ final class PacketFilterTest {
 
     /** A kernel takes no such list, and a node may still tell one: it must not keep a scan busy for each of its sockets. */
     @Test
-    @Timeout(60)
+    // Without the shared step limit, this test would run for hours.
+    @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void chainsInCirclesTakeTheirTimeOnceAndNotForEachSocket() {
         StringBuilder sockets = new StringBuilder();
         for (int port = 1000; port < 3000; port++) {

@@ -6,13 +6,10 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /**
  * One end of real connections, started inside of a network namespace. {@code listen PORT…} says "ready" and takes
@@ -20,8 +17,8 @@ import java.util.concurrent.Future;
  */
 public final class Peer {
 
-    /** A packet to the neighbouring namespace takes microseconds. */
-    private static final int PATIENCE = 400;
+    /** A handshake with the neighbouring namespace takes microseconds, and the kernel does it without this process. */
+    private static final int HANDSHAKE_MILLIS = 100;
 
     private Peer() {}
 
@@ -36,20 +33,19 @@ public final class Peer {
         }
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         System.out.println("ready");
-        try (ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<Boolean>> calls = new ArrayList<>();
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                if (line.isEmpty()) {
-                    StringBuilder answers = new StringBuilder();
-                    for (Future<Boolean> call : calls) {
-                        answers.append(call.get() ? '+' : '-');
-                    }
-                    System.out.println(answers);
-                    calls.clear();
-                } else {
-                    String[] words = line.split(" ");
-                    calls.add(pool.submit(() -> gotIn(words[0], words[1], Integer.parseInt(words[2]))));
+        List<SocketChannel> calls = new ArrayList<>();
+        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            if (line.isEmpty()) {
+                Thread.sleep(HANDSHAKE_MILLIS);
+                StringBuilder answers = new StringBuilder();
+                for (SocketChannel call : calls) {
+                    answers.append(gotIn(call) ? '+' : '-');
                 }
+                System.out.println(answers);
+                calls.clear();
+            } else {
+                String[] words = line.split(" ");
+                calls.add(dial(words[0], words[1], Integer.parseInt(words[2])));
             }
         }
     }
@@ -64,11 +60,21 @@ public final class Peer {
         }
     }
 
-    private static boolean gotIn(String from, String to, int port) {
-        try (Socket socket = new Socket()) {
-            socket.bind(new InetSocketAddress(InetAddress.getByName(from), 0));
-            socket.connect(new InetSocketAddress(InetAddress.getByName(to), port), PATIENCE);
-            return true;
+    private static SocketChannel dial(String from, String to, int port) throws IOException {
+        SocketChannel call = SocketChannel.open();
+        try {
+            call.configureBlocking(false);
+            call.bind(new InetSocketAddress(InetAddress.getByName(from), 0));
+            call.connect(new InetSocketAddress(InetAddress.getByName(to), port));
+        } catch (IOException e) {
+            call.close();
+        }
+        return call;
+    }
+
+    private static boolean gotIn(SocketChannel call) {
+        try (call) {
+            return call.finishConnect();
         } catch (IOException e) {
             return false;
         }

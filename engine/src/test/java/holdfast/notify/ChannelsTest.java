@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import holdfast.check.Severity;
 import holdfast.node.Secret;
+import holdfast.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -122,7 +123,9 @@ class ChannelsTest {
 
     private static void keytool(String... arguments) throws Exception {
         List<String> words = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-J-XX:TieredStopAtLevel=1",
+                "-J-XX:+UseSerialGC"));
         words.addAll(List.of(arguments));
         words.addAll(List.of("-storetype", "PKCS12", "-storepass", "changeit"));
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
@@ -151,7 +154,7 @@ class ChannelsTest {
                         .formatted(server.getAddress().getPort())),
                 secret,
                 Optional.of(Trust.with(authority)),
-                new WebhookChannel.Patience(Duration.ofSeconds(5), Duration.ofMillis(50), whole),
+                new WebhookChannel.Patience(SOON, Duration.ofMillis(5), whole),
                 Clock.fixed(NOW, ZoneOffset.UTC));
     }
 
@@ -241,9 +244,17 @@ class ChannelsTest {
     @Test
     void aServerThatNeverRecoversIsGivenUp() throws Exception {
         List<Seen> seen = answering(500, 500, 500, 500, 500, 500, 500, 500);
-        WebhookChannel channel = webhook(Optional.empty(), Duration.ofMillis(500));
+        WebhookChannel channel = webhook(Optional.empty(), Duration.ofMinutes(5));
         assertThatThrownBy(() -> channel.send(notice())).hasMessageContaining("500");
-        assertThat(seen).hasSizeBetween(2, 7);
+        assertThat(seen).hasSize(6);
+    }
+
+    @Test
+    void webhookIsNotRetriedAfterItsDeadline() throws Exception {
+        List<Seen> seen = answering(500, 500);
+        WebhookChannel channel = webhook(Optional.empty(), Duration.ZERO);
+        assertThatThrownBy(() -> channel.send(notice())).hasMessageContaining("500");
+        assertThat(seen).hasSize(1);
     }
 
     /** An answer that never ends must not hold up a scan. */
@@ -265,11 +276,11 @@ class ChannelsTest {
                         .formatted(server.getAddress().getPort())),
                 Optional.empty(),
                 Optional.of(Trust.with(authority)),
-                new WebhookChannel.Patience(Duration.ofMillis(500), Duration.ofMillis(50), Duration.ofSeconds(1)),
+                new WebhookChannel.Patience(Duration.ofMillis(500), Duration.ofMillis(50), Duration.ZERO),
                 Clock.systemUTC());
-        long started = System.nanoTime();
-        assertThatThrownBy(() -> channel.send(notice())).isInstanceOf(NotifyException.class);
-        assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(Duration.ofSeconds(20));
+        assertThatThrownBy(() -> channel.send(notice()))
+                .isInstanceOf(NotifyException.class)
+                .hasMessageContaining("no whole answer in time");
     }
 
     @Test
@@ -369,12 +380,13 @@ class ChannelsTest {
 
     /** With all that it has started: nothing is left behind. */
     @Test
-    void aCommandThatHangsIsEnded() {
-        long started = System.nanoTime();
-        assertThatThrownBy(() -> new CommandChannel("sleep 300 & sleep 300", Duration.ofMillis(300)).send(notice()))
+    void aCommandThatHangsIsEnded() throws Exception {
+        Path child = directory.resolve("child.pid");
+        String command = "sleep 300 & echo $! >'%s'; sleep 300".formatted(child);
+        assertThatThrownBy(() -> new CommandChannel(command, Duration.ofSeconds(1)).send(notice()))
                 .isInstanceOf(NotifyException.class)
                 .hasMessageContaining("did not end");
-        assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(Duration.ofSeconds(30));
+        Await.processEnded(Files.readString(child));
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +112,7 @@ final class ApiEndpointTest {
                     -cipher ECDHE+AESGCM:@SECLEVEL=2  | refused      | refused
                     -tls1_3                           | refused      | refused
                     """, delimiter = '|')
+    @Tag("integration")
     void whatAServerAcceptsThatItShouldNot(
             String server, @Nullable String outdated, @Nullable String staticKey, @TempDir Path dir)
             throws IOException, InterruptedException {

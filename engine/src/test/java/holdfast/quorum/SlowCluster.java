@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,7 +45,11 @@ final class SlowCluster {
         }
 
         int sum() {
-            return votes.values().stream().mapToInt(Integer::intValue).sum();
+            int sum = 0;
+            for (int one : votes.values()) {
+                sum += one;
+            }
+            return sum;
         }
 
         /** Whether corosync starts with it (votequorum_readconfig). */
@@ -136,12 +141,19 @@ final class SlowCluster {
             known.put(id, us);
         }
 
+        // Loops instead of streams: the properties call these methods millions of times.
         private List<Known> members() {
-            return known.values().stream().filter(one -> one.member).toList();
+            List<Known> members = new ArrayList<>();
+            for (Known one : known.values()) {
+                if (one.member) {
+                    members.add(one);
+                }
+            }
+            return members;
         }
 
-        private Set<Integer> memberIds() {
-            Set<Integer> ids = new TreeSet<>();
+        private NavigableSet<Integer> memberIds() {
+            NavigableSet<Integer> ids = new TreeSet<>();
             known.forEach((node, one) -> {
                 if (one.member) {
                     ids.add(node);
@@ -227,19 +239,31 @@ final class SlowCluster {
         /** Counts anew (recalculate_quorum). */
         private void count(boolean mayShrink, boolean byMembers) {
             int deviceVotes = setup.device().map(Device::votes).orElse(0);
-            int everybody = members().stream().mapToInt(one -> one.votes).sum() + deviceVotes;
-            int heads = byMembers ? members().size() + (deviceVotes > 0 ? 1 : 0) : 0;
+            List<Known> members = members();
+            int everybody = votesOf(members) + deviceVotes;
+            int heads = byMembers ? members.size() + (deviceVotes > 0 ? 1 : 0) : 0;
             us.expected = Math.max(us.expected, everybody);
-            quorum = needed(mayShrink, heads);
-            int total = total();
+            quorum = needed(members, mayShrink, heads);
             if (heads > 0) {
-                members().forEach(one -> one.expected = heads);
+                members.forEach(one -> one.expected = heads);
             }
-            decide(total);
+            decide(total(members));
+        }
+
+        private static int votesOf(List<Known> members) {
+            int votes = 0;
+            for (Known one : members) {
+                votes += one.votes;
+            }
+            return votes;
         }
 
         int total() {
-            return members().stream().mapToInt(one -> one.votes).sum()
+            return total(members());
+        }
+
+        private int total(List<Known> members) {
+            return votesOf(members)
                     + (us.castsDevice ? setup.device().map(Device::votes).orElse(0) : 0);
         }
 
@@ -248,15 +272,16 @@ final class SlowCluster {
         }
 
         /** calculate_quorum: a majority of what is expected, and of what is there. */
-        private int needed(boolean mayShrink, int forced) {
-            int highestExpected = forced > 0
-                    ? forced
-                    : members().stream().mapToInt(one -> one.expected).max().orElse(0);
-            int result = Math.max(highestExpected / 2 + 1, total() / 2 + 1);
+        private int needed(List<Known> members, boolean mayShrink, int forced) {
+            int highestExpected = 0;
+            for (Known one : members) {
+                highestExpected = Math.max(highestExpected, one.expected);
+            }
+            int result = Math.max((forced > 0 ? forced : highestExpected) / 2 + 1, total(members) / 2 + 1);
             if (!mayShrink) {
                 result = Math.max(result, quorum);
             }
-            int heads = members().size() + (us.castsDevice ? 1 : 0);
+            int heads = members.size() + (us.castsDevice ? 1 : 0);
             return setup.twoNodeInEffect() && heads <= 2 ? 1 : result;
         }
 
@@ -270,11 +295,12 @@ final class SlowCluster {
             }
             boolean enough = total >= quorum;
             if (enough) {
-                lowest = memberIds().stream().min(Comparator.naturalOrder()).orElse(id);
-                highest = memberIds().stream().max(Comparator.naturalOrder()).orElse(id);
+                NavigableSet<Integer> ids = memberIds();
+                lowest = ids.isEmpty() ? id : ids.first();
+                highest = ids.isEmpty() ? id : ids.last();
             }
-            if (setup.breakerInEffect() != Breaker.NONE
-                    && total == us.expected / 2
+            if (total == us.expected / 2
+                    && setup.breakerInEffect() != Breaker.NONE
                     && membershipBefore.size() - membership.size() < quorum
                     && breaksTheTie()) {
                 enough = true;
@@ -309,7 +335,7 @@ final class SlowCluster {
 
         /** Quorum is told what to expect: {@code pvecm expected}; whether corosync takes it. */
         private boolean acceptsExpected(int votes) {
-            int result = needed(true, votes);
+            int result = needed(members(), true, votes);
             return votes >= total() && !(quorate && result > total());
         }
 

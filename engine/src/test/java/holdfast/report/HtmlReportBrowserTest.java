@@ -6,8 +6,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -336,27 +334,19 @@ class HtmlReportBrowserTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aThousandNodesLoadAndAreFiltered() throws Exception {
         Reported reported = ReportSamples.fleet(1_000, 60);
-        Instant begun = Instant.now();
         String html = ReportFormat.HTML.render(reported);
-        Duration rendered = Duration.between(begun, Instant.now());
         Path file = home.resolve("thousand.html");
         Files.writeString(file, html);
-        begun = Instant.now();
         chromium.open(file.toUri());
-        Duration loaded = Duration.between(begun, Instant.now());
         assertThat(visible("#map tbody tr")).isEqualTo(1_000);
         shot("thousand", false);
-        begun = Instant.now();
         chromium.tabTo("#node");
         chromium.type("pve0017");
         chromium.await("location.hash === '#node=pve0017'");
-        Duration filtered = Duration.between(begun, Instant.now());
         assertThat(visible("#map tbody tr")).isEqualTo(1);
-        System.out.printf(
-                "1,000 x 60: %.1f MB, rendered in %d ms, loaded in %d ms, filtered in %d ms%n",
-                html.length() / 1e6, rendered.toMillis(), loaded.toMillis(), filtered.toMillis());
         assertThat(html.length()).isLessThan(15_000_000);
         chromium.ask("document.getElementById('map').scrollIntoView(); true");
         shot("thousand-filtered", false);

@@ -114,8 +114,8 @@ final class MarkdownReportTest {
         protected void visitChildren(Node parent) {
             int cells = 0;
             for (Node child = parent.getFirstChild(); child != null; child = child.getNext()) {
-                assertThat(child)
-                        .isInstanceOfAny(
+                assertThat(child.getClass())
+                        .isIn(
                                 Document.class,
                                 Heading.class,
                                 Paragraph.class,

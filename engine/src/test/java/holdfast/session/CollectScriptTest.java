@@ -9,6 +9,7 @@ import holdfast.probe.Perl;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.probe.Recall;
+import holdfast.testkit.Await;
 import holdfast.text.Shell;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -39,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ParameterizedClass
 @EnumSource(Encoding.class)
+@Tag("integration")
 final class CollectScriptTest {
 
     @Parameter
@@ -51,7 +55,7 @@ final class CollectScriptTest {
             command("b.failing", "echo partly; echo 'no such thing' >&2; exit 3", 5),
             command("c.silent", ":", 5),
             command("d.binary", "printf 'a\\000b\\377\\n\\001'", 5),
-            command("e.hanging", "echo begun; sleep 60", 1),
+            command("e.hanging", "echo begun; sleep 600", 1),
             command("f.flood", "head -c 3000000 /dev/zero | tr '\\000' x", 10),
             command("g.quoted", "printf %s " + Shell.quote(AWKWARD), 5),
             command(
@@ -71,7 +75,10 @@ final class CollectScriptTest {
                             "--"),
                     5),
             command("q.dying", Perl.command("my $x = 1; print 'partly'; die \"no such thing\\n\""), 5),
-            command("r.hanging", Perl.command("$| = 1; print 'begun'; system 'sleep 60; echo late'; print 'later'"), 1),
+            command(
+                    "r.hanging",
+                    Perl.command("$| = 1; print 'begun'; system 'sleep 600; echo late'; print 'later'"),
+                    1),
             command("s.flood", Perl.command("print 'x' x 3000000"), 5),
             command("t.own-variables", Perl.command("print defined $folder || @rest || %name ? 'seen' : 'none'"), 5),
             command("u.wrong", Perl.command("print (;"), 5),
@@ -84,7 +91,7 @@ final class CollectScriptTest {
     }
 
     /** What one run printed, and how it ended. */
-    private record Printed(byte[] out, byte[] err, int exit, long millis) {}
+    private record Printed(byte[] out, byte[] err, int exit) {}
 
     private static CollectScript script(List<ProbeCommand> commands) {
         return CollectScript.of(commands);
@@ -104,7 +111,6 @@ final class CollectScriptTest {
     }
 
     private Printed run(CollectScript script, byte[] input) {
-        long start = System.nanoTime();
         try {
             Process process = start(script);
             ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -120,11 +126,7 @@ final class CollectScriptTest {
             }
             byte[] out = process.getInputStream().readAllBytes();
             errors.join();
-            return new Printed(
-                    out,
-                    err.toByteArray(),
-                    process.waitFor(),
-                    Duration.ofNanos(System.nanoTime() - start).toMillis());
+            return new Printed(out, err.toByteArray(), process.waitFor());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -141,7 +143,8 @@ final class CollectScriptTest {
     }
 
     private final CollectScript script = script(COMMANDS);
-    private Printed printed = new Printed(new byte[0], new byte[0], -1, 0);
+    private Printed printed = new Printed(new byte[0], new byte[0], -1);
+    private Instant started = Instant.EPOCH;
     private Frames frames = new Frames(Optional.empty(), Optional.empty(), Map.of(), null);
 
     @BeforeParameterizedClassInvocation
@@ -150,6 +153,7 @@ final class CollectScriptTest {
         assumeThat(System.getProperty("user.name"))
                 .as("the script reads only as root")
                 .isEqualTo("root");
+        started = Instant.now();
         printed = run(script, input(script));
         frames = parse(script, printed.out());
     }
@@ -177,7 +181,7 @@ final class CollectScriptTest {
         assertThat(frames.trouble()).isNull();
         assertThat(frames.uid()).contains(0);
         assertThat(frames.clock().orElseThrow())
-                .isBetween(System.currentTimeMillis() / 1e3 - 120, System.currentTimeMillis() / 1e3 + 5);
+                .isBetween((double) started.getEpochSecond(), Instant.now().getEpochSecond() + 1.0);
     }
 
     @Test
@@ -196,7 +200,9 @@ final class CollectScriptTest {
     @Test
     void aProbeThatHangsIsEndedAndHoldsNobodyBack() {
         assertThat(unknown("e.hanging")).isEqualTo("it did not finish within 1 s");
-        assertThat(printed.millis()).isLessThan(15_000);
+        // Had the script waited for the sleep, its own time limit would have ended it.
+        assertThat(script.limit()).isLessThan(Duration.ofMinutes(5));
+        assertThat(printed.exit()).isZero();
     }
 
     @Test
@@ -368,7 +374,7 @@ final class CollectScriptTest {
 
     /** Often, since it depends on what the script does just then. */
     @RepeatedTest(20)
-    void aScriptThatIsTerminatedLeavesNothingBehind() throws IOException, InterruptedException {
+    void aScriptThatIsTerminatedLeavesNothingBehind() throws Exception {
         CollectScript hanging = script(List.of(command("x.hanging", "echo $$; sleep 20", 30)));
         Process process = start(hanging);
         process.getOutputStream().write(input(hanging));
@@ -380,10 +386,7 @@ final class CollectScriptTest {
             assertThat(next).as("the script ended early: %s", said).isNotNegative();
             said.append((char) next);
         }
-        for (long end = System.nanoTime() + 10_000_000_000L; !isThere(hanging) && System.nanoTime() < end; ) {
-            Thread.onSpinWait();
-        }
-        assertThat(isThere(hanging)).as("the script's directory").isTrue();
+        Await.until("the script's directory exists", () -> isThere(hanging));
         // The login shell's child is timeout(1), which hands the signal on.
         process.children().forEach(ProcessHandle::destroy);
         assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
@@ -400,7 +403,7 @@ final class CollectScriptTest {
         try (OutputStream stdin = process.getOutputStream()) {
             stdin.write(input(one));
         }
-        assertThat(process.waitFor(15, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(isThere(one)).isFalse();
 
         CollectScript late = script(one.commands());
@@ -411,7 +414,7 @@ final class CollectScriptTest {
         // Into the data, and away: the pipe holds less than the rest.
         assertThat(process.getInputStream().readNBytes(2000)).hasSize(2000);
         process.getInputStream().close();
-        assertThat(process.waitFor(15, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(isThere(late)).isFalse();
     }
 

@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 final class SideBySideTest {
 
     /** Visits 200 nodes, each with a socket that it holds until all have one, or for so many milliseconds. */
@@ -37,11 +39,11 @@ final class SideBySideTest {
 
     @Test
     void moreNodesThanThereAreFileDescriptorsAreVisitedInTurns() throws IOException {
-        assertThat(OwnJvm.withFiles(190, Visiting.class, "1000")).containsExactly("200 in turns");
+        assertThat(OwnJvm.withFiles(190, Visiting.class, "100")).containsExactly("200 in turns");
     }
 
     @Test
     void whereThereAreEnoughNobodyWaits() throws IOException {
-        assertThat(OwnJvm.withFiles(1024, Visiting.class, "20000")).containsExactly("200 at once");
+        assertThat(OwnJvm.withFiles(1024, Visiting.class, "60000")).containsExactly("200 at once");
     }
 }

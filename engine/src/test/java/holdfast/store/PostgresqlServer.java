@@ -6,7 +6,6 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -27,14 +26,14 @@ final class PostgresqlServer implements AutoCloseable {
 
     private final Process process;
     private final Path directory;
-    private final Path passwords;
+    private final String password;
     private final int port;
     private int databases;
 
-    private PostgresqlServer(Process process, Path directory, Path passwords, int port) {
+    private PostgresqlServer(Process process, Path directory, String password, int port) {
         this.process = process;
         this.directory = directory;
-        this.passwords = passwords;
+        this.password = password;
         this.port = port;
     }
 
@@ -54,9 +53,6 @@ final class PostgresqlServer implements AutoCloseable {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        Path passwords = Files.createTempFile(
-                "pgpass", "", PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(passwords, "127.0.0.1:%d:*:%s:%s\n".formatted(port, USER, password));
         Process process = new ProcessBuilder(user(
                         "sh",
                         "-c",
@@ -69,8 +65,7 @@ final class PostgresqlServer implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        PostgresqlServer server = new PostgresqlServer(process, directory, passwords, port);
-        System.setProperty("org.postgresql.pgpassfile", passwords.toString());
+        PostgresqlServer server = new PostgresqlServer(process, directory, password, port);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (true) {
             try {
@@ -96,7 +91,16 @@ final class PostgresqlServer implements AutoCloseable {
         return name;
     }
 
+    /** With the password, which {@link StoreAddress#of} would reject: a test cannot set {@code PGPASSFILE} for itself. */
     String url(String database) {
+        return urlWithoutPassword(database) + "&password=" + password;
+    }
+
+    String passwordFileLine() {
+        return "127.0.0.1:%d:*:%s:%s\n".formatted(port, USER, password);
+    }
+
+    String urlWithoutPassword(String database) {
         return "jdbc:postgresql://127.0.0.1:%d/%s?user=%s".formatted(port, database, USER);
     }
 
@@ -143,8 +147,6 @@ final class PostgresqlServer implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        System.clearProperty("org.postgresql.pgpassfile");
-        Files.deleteIfExists(passwords);
         process.getOutputStream().close();
         try {
             if (!process.waitFor(30, TimeUnit.SECONDS)) {

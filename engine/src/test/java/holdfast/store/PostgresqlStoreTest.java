@@ -3,11 +3,15 @@ package holdfast.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.testkit.OwnJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -19,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Against a real server; every connection takes its password from a password file. */
+/** Against a real server. */
 @Tag("postgresql")
 final class PostgresqlStoreTest extends StoreContract {
 
@@ -54,10 +58,31 @@ final class PostgresqlStoreTest extends StoreContract {
         return server.connect(database);
     }
 
+    /** Connects to the address in its argument and prints the name of the user. */
+    public static final class Login {
+        private Login() {}
+
+        public static void main(String[] arguments) throws SQLException, StoreException {
+            try (Connection connection =
+                    new PostgresqlDatabase(StoreAddress.of(arguments[0]).text()).connect()) {
+                System.out.println(connection.getMetaData().getUserName());
+            }
+        }
+    }
+
+    @Test
+    void passwordIsReadFromPgpassfile() throws IOException {
+        Path file = Files.writeString(state.resolve("pgpass"), server.passwordFileLine());
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+
+        assertThat(OwnJvm.withVariable("PGPASSFILE=" + file, Login.class, server.urlWithoutPassword(database)))
+                .containsExactly(PostgresqlServer.USER);
+    }
+
     @Test
     void aWrongUserIsToldWhereThePasswordBelongs() {
-        StoreAddress address =
-                new StoreAddress.Server(server.url(database).replace("user=" + PostgresqlServer.USER, "user=eve"));
+        StoreAddress address = new StoreAddress.Server(
+                server.urlWithoutPassword(database).replace("user=" + PostgresqlServer.USER, "user=eve"));
         assertThatThrownBy(() -> Store.open(address, state))
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining("~/.pgpass")

@@ -15,6 +15,7 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class SqliteStoreTest extends StoreContract {
@@ -126,6 +127,7 @@ final class SqliteStoreTest extends StoreContract {
     }
 
     @Test
+    @Tag("exhaustive")
     void aSecondRunThatSaysTheSameAddsLittle() throws StoreException, IOException {
         try (Store store = open()) {
             store.add(SomeRuns.fleet(1, 200, 60), Optional.empty());

@@ -103,8 +103,10 @@ abstract class StoreContract {
                     assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
                     assertThat(store.find(run.id()).counts()).contains(run.counts());
                 }
-                assertThat(store.verify(Claims.NONE).faults()).isEmpty();
             }
+        }
+        try (Store store = open()) {
+            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
         }
     }
 

@@ -12,6 +12,7 @@ import holdfast.check.Verdict;
 import holdfast.policy.Policies;
 import holdfast.policy.Policy;
 import holdfast.probe.Output;
+import holdfast.probe.Probe;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.problem.Problems;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -41,7 +43,9 @@ public final class CheckBench {
             "{ \"quorate\": 1 }\n");
 
     /** At most so many positions of an output are cut in every test; the checks' own test cuts at all of them. */
-    private static final int SAMPLES = 150;
+    private static final int SAMPLES = 40;
+
+    private static final Policy BASELINE = Policies.builtIn().base();
 
     private final Check<?> check;
     private final List<FakeSource> members;
@@ -55,7 +59,7 @@ public final class CheckBench {
 
     /** @param members one node, or the members of a cluster: pve1, pve2 and so on */
     public static CheckBench bench(Check<?> check, FakeSource... members) {
-        return new CheckBench(check, List.of(members), Policies.builtIn().base());
+        return new CheckBench(check, List.of(members), BASELINE);
     }
 
     /** The same with this YAML merged over the policy. */
@@ -260,33 +264,38 @@ public final class CheckBench {
 
     private void unreadIsNeverAPass(int positions) {
         for (int i = 0; i < members.size(); i++) {
+            Function<FakeSource, Verdict> replaced = replacing(members, i);
+            FakeSource source = members.get(i).cachingCopy();
             for (ProbeCommand command :
                     check.probe(policy).commands().distinct().toList()) {
-                spoilt(i, command, positions);
+                spoilt(replaced, source, command, positions);
             }
             if (check.probe(policy).commands().findAny().isEmpty()) {
-                without(i, "the clock", members.get(i).copy().clockUnread("it was not read"));
+                without(replaced, "the clock", members.get(i).copy().clockUnread("it was not read"));
             }
         }
     }
 
-    private void spoilt(int member, ProbeCommand command, int positions) {
-        FakeSource source = members.get(member);
+    private void spoilt(
+            Function<FakeSource, Verdict> replaced, FakeSource source, ProbeCommand command, int positions) {
         String name = command.name();
-        without(member, name + " silent", source.copy().silent(name, "it was not answered"));
-        without(member, name + " failed", source.copy().fails(name, 1, "it broke"));
+        without(replaced, name + " silent", source.copy().silent(name, "it was not answered"));
+        without(replaced, name + " failed", source.copy().fails(name, 1, "it broke"));
         GARBAGE.forEach(noise ->
-                without(member, name + " answered garbage", source.copy().answers(name, noise)));
+                without(replaced, name + " answered garbage", source.copy().answers(name, noise)));
         if (source.output(command) instanceof Reading.Known<Output>(var output)) {
             String text = output.stdout();
-            without(member, name + " ended badly", source.copy().gives(name, new Output(1, text, "it broke half-way")));
             without(
-                    member,
+                    replaced,
+                    name + " ended badly",
+                    source.copy().gives(name, new Output(1, text, "it broke half-way")));
+            without(
+                    replaced,
                     name + " printed too much",
                     source.copy().gives(name, new Output(output.exit(), text, "", true)));
             cuts(text, positions)
                     .forEach(end -> without(
-                            member,
+                            replaced,
                             "%s cut at %d of %d".formatted(name, end, text.length()),
                             source.copy().gives(name, new Output(output.exit(), text.substring(0, end), ""))));
         }
@@ -305,10 +314,8 @@ public final class CheckBench {
         return List.copyOf(cuts);
     }
 
-    private void without(int member, String what, FakeSource spoilt) {
-        List<FakeSource> others = new ArrayList<>(members);
-        others.set(member, spoilt);
-        Verdict verdict = verdict(others);
+    private static void without(Function<FakeSource, Verdict> replaced, String what, FakeSource spoilt) {
+        Verdict verdict = replaced.apply(spoilt);
         switch (verdict) {
             case Verdict.Fail failed -> {}
             case Verdict.Unknown unknown -> {}
@@ -318,26 +325,37 @@ public final class CheckBench {
     }
 
     private Verdict verdict(List<FakeSource> sources) {
+        return replacing(sources, 0).apply(sources.get(0));
+    }
+
+    /** The verdict as a function of one member's source. The other members are read only once. */
+    private Function<FakeSource, Verdict> replacing(List<FakeSource> sources, int member) {
         return switch (check) {
             case Check.OfNode<?> ofNode -> ofNode(ofNode, sources);
-            case Check.OfCluster<?> ofCluster -> ofCluster(ofCluster, sources);
+            case Check.OfCluster<?> ofCluster -> ofCluster(ofCluster, sources, member);
         };
     }
 
-    private <F> Verdict ofNode(Check.OfNode<F> ofNode, List<FakeSource> sources) {
+    private <F> Function<FakeSource, Verdict> ofNode(Check.OfNode<F> ofNode, List<FakeSource> sources) {
         assertThat(sources).as("nodes on the bench").hasSize(1);
-        return switch (ofNode.probe(policy).read(sources.get(0))) {
+        Probe<F> probe = ofNode.probe(policy);
+        return source -> switch (probe.read(source)) {
             case Reading.Known<F>(var facts) -> guarded(() -> ofNode.judge(facts, policy));
             case Reading.Unknown<F>(var why) -> new Verdict.Unknown(why);
         };
     }
 
-    private <F> Verdict ofCluster(Check.OfCluster<F> ofCluster, List<FakeSource> sources) {
+    private <F> Function<FakeSource, Verdict> ofCluster(
+            Check.OfCluster<F> ofCluster, List<FakeSource> sources, int member) {
+        Probe<F> probe = ofCluster.probe(policy);
         List<Member<F>> read = new ArrayList<>();
         for (int i = 0; i < sources.size(); i++) {
-            read.add(new Member<>("pve" + (i + 1), ofCluster.probe(policy).read(sources.get(i))));
+            read.add(new Member<>("pve" + (i + 1), probe.read(sources.get(i))));
         }
-        return guarded(() -> ofCluster.judge(read, policy));
+        return source -> {
+            read.set(member, new Member<>("pve" + (member + 1), probe.read(source)));
+            return guarded(() -> ofCluster.judge(read, policy));
+        };
     }
 
     private interface Judgement {

@@ -5,13 +5,17 @@ import holdfast.probe.ClockOffset;
 import holdfast.probe.LoginUsed;
 import holdfast.probe.OfferedAlgorithms;
 import holdfast.probe.Output;
+import holdfast.probe.Probe;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import java.time.Instant;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What a node said, from memory. A probe that nobody taught it is an error, never an empty answer. */
 public final class FakeSource implements Source {
@@ -24,6 +28,9 @@ public final class FakeSource implements Source {
     private Instant now = NOW;
     private LoginUsed login = new LoginUsed("ops", true);
     private Memory memory = Memory.NONE;
+    private @Nullable IdentityHashMap<Probe<?>, Parsed> cache;
+
+    private record Parsed(Reading<Output> output, Reading<?> result) {}
 
     /** The probe ended well and printed this. */
     public FakeSource answers(String probe, String stdout) {
@@ -69,7 +76,30 @@ public final class FakeSource implements Source {
         copy.now = now;
         copy.login = login;
         copy.memory = memory;
+        copy.cache = cache;
         return copy;
+    }
+
+    /** A copy whose own copies parse an output only if it differs from the last one parsed. */
+    FakeSource cachingCopy() {
+        FakeSource copy = copy();
+        copy.cache = new IdentityHashMap<>();
+        return copy;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // A probe's entry holds that probe's result.
+    public <T> Reading<T> once(Probe<T> probe, Supplier<Reading<T>> understand) {
+        if (cache == null || !(probe instanceof Probe.Command<T> command)) {
+            return understand.get();
+        }
+        Reading<Output> output = output(command.command());
+        Parsed parsed = cache.get(probe);
+        if (parsed == null || !parsed.output().equals(output)) {
+            parsed = new Parsed(output, understand.get());
+            cache.put(probe, parsed);
+        }
+        return (Reading<T>) parsed.result();
     }
 
     @Override

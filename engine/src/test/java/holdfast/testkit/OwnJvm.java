@@ -25,9 +25,19 @@ public final class OwnJvm {
         return run(List.of("prlimit", "--nofile=" + most, JAVA), main, arguments);
     }
 
+    /** The same with an environment variable, given as {@code NAME=value}. */
+    public static List<String> withVariable(String variable, Class<?> main, String... arguments) throws IOException {
+        return run(List.of("env", variable, JAVA), main, arguments);
+    }
+
     private static List<String> run(List<String> java, Class<?> main, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(java);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of(
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                main.getName()));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -6,6 +6,7 @@ import holdfast.node.Command;
 import holdfast.node.Connection;
 import holdfast.node.Execution;
 import holdfast.node.Target;
+import holdfast.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,7 +14,7 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@Timeout(120)
 class LocalConnectorTest {
 
     @Test
@@ -28,11 +29,11 @@ class LocalConnectorTest {
 
     @Test
     void aDeadlineEndsItWithItsChildren() throws Exception {
-        long start = System.nanoTime();
-        Execution execution = run("echo begun; sleep 20 | cat", "", 1000, 1);
+        Execution execution = run("echo begun; sleep 300 & echo $! >&2; wait", "", 1000, 1);
         assertThat(execution.ended()).isEqualTo("it did not finish within 1 s");
         assertThat(execution.stdout()).asString().isEqualTo("begun\n");
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
+        assertThat(execution.exit()).isEmpty();
+        Await.processEnded(new String(execution.stderr(), StandardCharsets.UTF_8));
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ final class DialerTest {
     Path home;
 
     @Test
+    @Tag("integration")
     void ourOwnStartIsNoTimeOfTheHosts() throws Exception {
         Transport[] started = new Transport[1];
         SshEnvironment environment = new SshEnvironment(home, "me", name -> Optional.empty());

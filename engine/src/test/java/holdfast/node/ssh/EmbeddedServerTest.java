@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.sshd.common.keyprovider.KeyPairProvider;
 import org.apache.sshd.server.SshServer;
@@ -91,7 +92,8 @@ class EmbeddedServerTest {
         List<SocketChannel> queue = new ArrayList<>();
         List<Thread> waiting = new ArrayList<>();
         try (ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                SshConnector connector = SshConnector.of(options("right").withAskPassword(true))) {
+                SshConnector connector = SshConnector.of(
+                        withConnectTimeout(Duration.ofMinutes(5)).withAskPassword(true))) {
             // Its queue is full: the kernel drops what comes after.
             for (int i = 0; i < 6; i++) {
                 SocketChannel one = SocketChannel.open();
@@ -100,25 +102,35 @@ class EmbeddedServerTest {
                 queue.add(one);
             }
             List<String> troubles = new CopyOnWriteArrayList<>();
+            CountDownLatch connecting = new CountDownLatch(12);
             for (int i = 0; i < 12; i++) {
                 waiting.add(Thread.ofPlatform().daemon().start(() -> {
-                    try (Connection none = connector.open(target(full.getLocalPort()), phase -> {})) {
+                    try (Connection none = connector.open(target(full.getLocalPort()), phase -> {
+                        if (phase == Phase.CONNECT) {
+                            connecting.countDown();
+                        }
+                    })) {
                         troubles.add("connected: " + none);
                     } catch (NodeException e) {
                         troubles.add(e.phase() + ": " + e.why());
                     }
                 }));
             }
-            Thread.sleep(200);
+            connecting.await();
             assertThat(waiting).allMatch(Thread::isAlive);
             try (Connection connection = connector.open(target(server.getPort()), phase -> {})) {
                 assertThat(connection.user()).isEqualTo("me");
                 assertThat(waiting).as("they wait still").allMatch(Thread::isAlive);
             }
             for (Thread thread : waiting) {
+                thread.interrupt();
                 thread.join();
             }
-            assertThat(troubles).hasSize(12).allMatch(why -> why.startsWith("CONNECT: ") && why.contains("no answer"));
+            assertThat(troubles).hasSize(12).allMatch("CONNECT: interrupted"::equals);
+
+            NodeException timeout = failure(withConnectTimeout(Duration.ofMillis(300)), full.getLocalPort());
+            assertThat(timeout.phase()).isEqualTo(Phase.CONNECT);
+            assertThat(timeout.why()).contains("no answer");
         } finally {
             for (SocketChannel one : queue) {
                 one.close();
@@ -158,7 +170,6 @@ class EmbeddedServerTest {
     @Test
     void aListenerThatSaysNothingIsGivenUp() throws Exception {
         try (ServerSocket mute = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            long start = System.nanoTime();
             NodeException problem = failure(
                     options("x")
                             .withTimeouts(
@@ -166,7 +177,6 @@ class EmbeddedServerTest {
                     mute.getLocalPort());
             assertThat(problem.phase()).isEqualTo(Phase.CONNECT);
             assertThat(problem.why()).contains("did not finish the SSH key exchange within 1 s");
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
         }
     }
 
@@ -245,12 +255,16 @@ class EmbeddedServerTest {
         server.start();
     }
 
+    private SshOptions withConnectTimeout(Duration limit) {
+        return options("right").withTimeouts(new Timeouts(Duration.ofSeconds(30), limit, Duration.ofSeconds(30)));
+    }
+
     private SshOptions options(String password) {
         SshEnvironment environment = new SshEnvironment(home, "me", name -> Optional.empty());
         return SshOptions.of(environment, text -> {})
                 .withConfigFiles(List.of(home.resolve(".ssh/config")))
                 .withHostKeys(HostKeys.ACCEPT_NEW)
-                .withTimeouts(new Timeouts(Duration.ofSeconds(3), Duration.ofSeconds(10), Duration.ofSeconds(5)))
+                .withTimeouts(Timeouts.standard())
                 .withPrompter(new Prompter() {
                     @Override
                     public Secret password(String login) {

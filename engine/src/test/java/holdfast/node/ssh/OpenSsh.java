@@ -80,6 +80,14 @@ final class OpenSsh implements AutoCloseable {
         if (!List.of(more).contains("-N")) {
             line.addAll(List.of("-N", ""));
         }
+        if (type.equals("rsa")) {
+            // The default of 3072 bits takes about a second for each key.
+            line.addAll(List.of("-b", "2048"));
+        }
+        if (type.equals("ed25519")) {
+            // One round of bcrypt instead of 16 or more, if there is a passphrase.
+            line.addAll(List.of("-a", "1"));
+        }
         line.addAll(List.of(more));
         run(line);
     }

@@ -13,6 +13,7 @@ import holdfast.node.Secret;
 import holdfast.node.Target;
 import holdfast.session.RootSession;
 import holdfast.session.Sessions;
+import holdfast.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -717,10 +718,8 @@ class OpenSshTest {
         ssh.write(".ssh/config", "ServerAliveInterval 1\nServerAliveCountMax 1");
         try (SshConnector connector = SshConnector.of(ssh.options());
                 Connection connection = connector.open(ssh.target(), phase -> {})) {
-            long start = System.nanoTime();
             Execution execution = connection.execute(OpenSsh.command("kill -STOP $PPID; sleep 20"));
             assertThat(execution.ended()).contains("was lost: it stopped answering keepalives");
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(8));
         }
     }
 
@@ -766,9 +765,7 @@ class OpenSshTest {
     private void agent() throws Exception {
         Path socket = ssh.path("agent.sock");
         ssh.helper("ssh-agent", "-D", "-a", socket.toString());
-        for (int i = 0; i < 100 && !Files.exists(socket); i++) {
-            Thread.sleep(20);
-        }
+        Await.until("the agent listens", () -> Files.exists(socket));
         ssh.variables.put("SSH_AUTH_SOCK", socket.toString());
     }
 

@@ -3,6 +3,7 @@ package holdfast.node.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.node.Phase;
+import holdfast.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,10 +59,15 @@ final class TunnelsTest {
         return sizes;
     }
 
-    private static FutureTask<Tunnels.Turn> waiting(Callable<Tunnels.Turn> enter) throws InterruptedException {
+    private static FutureTask<Tunnels.Turn> waiting(Callable<Tunnels.Turn> enter) throws Exception {
         FutureTask<Tunnels.Turn> task = new FutureTask<>(enter);
-        assertThat(Thread.ofPlatform().daemon().start(task).join(Duration.ofMillis(150)))
-                .isFalse();
+        Thread thread = Thread.ofPlatform().daemon().start(task);
+        Await.until(
+                "the thread waits or has entered",
+                () -> task.isDone()
+                        || thread.getState() == Thread.State.WAITING
+                        || thread.getState() == Thread.State.TIMED_WAITING);
+        assertThat(task).isNotDone();
         return task;
     }
 
