@@ -409,6 +409,8 @@ confirm() {
     if [ -n "$said" ]; then printf '%s\n' "$said"; fi
     if ! ln "$S/.confirmed" "$S/outcome" 2>/dev/null; then decided; fi
     [ "$(cat "$S/outcome")" = confirmed ] || fail io "$S/outcome cannot be written"
+    # Otherwise a power failure could lose the confirmation, and the next boot would roll back a change reported as applied.
+    sync "$S"
     disarm
     rm -f "/etc/systemd/system/multi-user.target.wants/holdfast-rollback-$R.service" "/etc/systemd/system/holdfast-rollback-$R.service" "$S/reserve"
     unlock
