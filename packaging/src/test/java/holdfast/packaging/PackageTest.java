@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The packages, made twice, and their life on Debian 12 and 13 without a Java: installed, used, upgraded, removed. */
 @Tag("containers")
+@Tag("exhaustive")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PackageTest {
 

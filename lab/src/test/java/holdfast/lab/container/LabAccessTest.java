@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Users, tokens, rights and the API of the practice nodes are as recorded from genuine ones, and keep their state. */
 @Tag("containers")
+@Tag("exhaustive")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LabAccessTest {
 
@@ -336,25 +337,24 @@ final class LabAccessTest {
 
     @Test
     void withoutQuorumNothingIsWrittenAndEverythingIsRead() {
-        try (RealCluster cluster = RealCluster.start(3, Release.BOOKWORM)) {
-            RealNode first = cluster.node("pve1");
-            cluster.shortenDelays();
-            first.sh("pveum user add everywhere@pve");
-            cluster.onEveryNode(member -> assertThat(member.sh("pveum user list --output-format json"))
-                    .contains("everywhere@pve"));
-            cluster.partition(first);
-            first.awaitNotQuorate();
-            String before = first.readFile("/etc/pve/user.cfg");
-            assertThat(first.exec("pveum user modify alice@pve --comment 'Alice Ops'"))
-                    .isEqualTo(new Ran(13, "", recorded(Release.BOOKWORM, "no-quorum")));
-            assertThat(first.exec("pveum user token add alice@pve late").err())
-                    .endsWith("generating token failed: cfs-lock 'file-user_cfg' error: no quorum!\n");
-            assertThat(first.exec("pvesh set /cluster/options --keyboard de"))
-                    .extracting(Ran::exit)
-                    .isEqualTo(13);
-            assertThat(first.readFile("/etc/pve/user.cfg")).isEqualTo(before);
-            assertThat(first.sh("pveum user list --output-format json")).contains("everywhere@pve");
-        }
+        RealCluster cluster = SharedCluster.fresh(Release.BOOKWORM);
+        RealNode first = cluster.node("pve1");
+        cluster.shortenDelays();
+        first.sh("pveum user add everywhere@pve");
+        cluster.onEveryNode(member ->
+                assertThat(member.sh("pveum user list --output-format json")).contains("everywhere@pve"));
+        cluster.partition(first);
+        first.awaitNotQuorate();
+        String before = first.readFile("/etc/pve/user.cfg");
+        assertThat(first.exec("pveum user modify alice@pve --comment 'Alice Ops'"))
+                .isEqualTo(new Ran(13, "", recorded(Release.BOOKWORM, "no-quorum")));
+        assertThat(first.exec("pveum user token add alice@pve late").err())
+                .endsWith("generating token failed: cfs-lock 'file-user_cfg' error: no quorum!\n");
+        assertThat(first.exec("pvesh set /cluster/options --keyboard de"))
+                .extracting(Ran::exit)
+                .isEqualTo(13);
+        assertThat(first.readFile("/etc/pve/user.cfg")).isEqualTo(before);
+        assertThat(first.sh("pveum user list --output-format json")).contains("everywhere@pve");
     }
 
     @Test

@@ -5,17 +5,23 @@ import com.github.dockerjava.api.command.InspectVolumeResponse;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.Network;
+import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.testcontainers.DockerClientFactory;
+import org.testcontainers.dockerclient.TransportConfig;
+import org.testcontainers.shaded.com.github.dockerjava.core.DefaultDockerClientConfig;
+import org.testcontainers.shaded.com.github.dockerjava.core.DockerClientImpl;
 import org.testcontainers.utility.TestcontainersConfiguration;
 
 /** The Docker engine on this machine, our images in it, and our leftovers out of it. */
@@ -27,22 +33,30 @@ final class LabEngine {
     static final String RUN = ProcessHandle.current().pid() + "@" + startOf(ProcessHandle.current());
 
     private static final Map<Release, String> IMAGES = new EnumMap<>(Release.class);
-    private static boolean ready;
+    private static @Nullable DockerClient client;
 
     private LabEngine() {}
 
+    /**
+     * A client for the engine's own API version. The client of Testcontainers falls back to a very old version on Debian
+     * 12, which silently drops the cgroup namespace that systemd needs.
+     */
     static synchronized DockerClient client() {
-        if (!ready) {
-            // Left alone, the client asks for an API that Debian 12's engine is too old for, falls back to a very
-            // old one, and that one silently drops the cgroup namespace without which systemd cannot start.
-            if (System.getProperty("api.version") == null) {
-                System.setProperty("api.version", run(List.of("docker", "version", "-f", "{{.Server.APIVersion}}")));
-            }
+        if (client == null) {
             TestcontainersConfiguration.getInstance().getUserProperties().setProperty("checks.disable", "true");
-            sweep(DockerClientFactory.lazyClient());
-            ready = true;
+            TransportConfig transport = DockerClientFactory.instance().getTransportConfig();
+            client = DockerClientImpl.getInstance(
+                    DefaultDockerClientConfig.createDefaultConfigBuilder()
+                            .withDockerHost(transport.getDockerHost().toString())
+                            .withApiVersion(run(List.of("docker", "version", "-f", "{{.Server.APIVersion}}")))
+                            .build(),
+                    new ZerodepDockerHttpClient.Builder()
+                            .dockerHost(transport.getDockerHost())
+                            .sslConfig(transport.getSslConfig())
+                            .build());
+            sweep(client);
         }
-        return DockerClientFactory.lazyClient();
+        return client;
     }
 
     /** The image of a release, built when what it is made of has changed. */
@@ -53,8 +67,12 @@ final class LabEngine {
         });
     }
 
+    /** Includes the labels of Testcontainers, which removes everything that has them when the JVM exits. */
     static Map<String, String> labels() {
-        return Map.of(LABEL, RUN);
+        Map<String, String> labels = new HashMap<>(DockerClientFactory.DEFAULT_LABELS);
+        labels.put(DockerClientFactory.TESTCONTAINERS_SESSION_ID_LABEL, DockerClientFactory.SESSION_ID);
+        labels.put(LABEL, RUN);
+        return labels;
     }
 
     /** Removes what dead runs left behind; a killed test run cannot tidy up after itself. */

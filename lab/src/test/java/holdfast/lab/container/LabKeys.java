@@ -31,6 +31,9 @@ public record LabKeys(Path directory, Path privateKey, String publicKey, String 
         Path file = Files.createFile(
                 directory.resolve("id_ed25519"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        // A shared cluster is never closed.
+        directory.toFile().deleteOnExit();
+        file.toFile().deleteOnExit();
         Files.writeString(
                 file,
                 "-----BEGIN OPENSSH PRIVATE KEY-----\n"

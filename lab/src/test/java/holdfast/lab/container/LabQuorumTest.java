@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every state of a cluster's quorum that the practice cluster can be brought into is really there. */
 @Tag("containers")
+@Tag("exhaustive")
 final class LabQuorumTest {
 
     private static String count(RealNode node) {
@@ -154,10 +155,14 @@ final class LabQuorumTest {
         second.await("managed", "grep -q '\"vm:100\":{\"node\":\"pve1\"' /etc/pve/ha/manager_status");
         second.await("idle", "grep -q '\"state\":\"wait_for_agent_lock\"' /etc/pve/local/lrm_status");
         second.await("busy over there", "grep -q '\"state\":\"active\"' /etc/pve/nodes/pve1/lrm_status");
+        long since = Instant.now().getEpochSecond();
+        second.await(
+                "updated",
+                "[ $(grep -o '\"timestamp\":[0-9]*' /etc/pve/ha/manager_status | cut -d : -f 2) -ge " + since + " ]");
         String status = second.readFile("/etc/pve/ha/manager_status");
         assertThat(status).startsWith("{\"master_node\":\"pve1\",\"node_status\":{\"pve1\":\"online\",");
         long beat = Long.parseLong(status.replaceFirst("(?s).*\"timestamp\":(\\d+)\\}$", "$1"));
-        assertThat(Instant.now().getEpochSecond() - beat).isBetween(-2L, 30L);
+        assertThat(beat).isBetween(since, Instant.now().getEpochSecond());
         second.sh("mv /etc/pve/nodes/pve1/qemu-server/101.conf /etc/pve/local/qemu-server/");
         assertThat(second.readFile("/etc/pve/.vmlist")).contains("\"101\": { \"node\": \"pve2\"");
     }

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node for itself boots on both Debian releases, and everybody who should can log in. */
 @Tag("containers")
+@Tag("exhaustive")
 final class LabReleaseTest {
 
     @ParameterizedTest
@@ -41,14 +42,13 @@ final class LabReleaseTest {
 
     @Test
     void aClusterFormsOnDebian13Too() {
-        try (RealCluster lab = RealCluster.start(3, Release.TRIXIE)) {
-            lab.harden();
-            RealNode node = lab.node("pve2");
-            assertThat(node.sh("corosync-quorumtool -s")).contains("Total votes:      3");
-            assertThat(node.sh("pvesh get /version --output-format json")).contains("\"version\":\"9.2.11\"");
-            assertThat(node.sh("ssh -V 2>&1")).startsWith("OpenSSH_10");
-            lab.onEveryNode(each -> assertThat(each.sh("systemctl --failed --no-legend --plain"))
-                    .isEmpty());
-        }
+        RealCluster lab = SharedCluster.fresh(Release.TRIXIE);
+        lab.harden();
+        RealNode node = lab.node("pve2");
+        assertThat(node.sh("corosync-quorumtool -s")).contains("Total votes:      3");
+        assertThat(node.sh("pvesh get /version --output-format json")).contains("\"version\":\"9.2.11\"");
+        assertThat(node.sh("ssh -V 2>&1")).startsWith("OpenSSH_10");
+        lab.onEveryNode(each ->
+                assertThat(each.sh("systemctl --failed --no-legend --plain")).isEmpty());
     }
 }

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a fix needs from a node answers there as on a genuine one: packages, services, ACME, a firewall's groups. */
 @Tag("containers")
+@Tag("exhaustive")
 final class LabRepairTest {
 
     private static final String CHRONYD = "cat /proc/$(pidof -s chronyd)/cmdline | tr '\\0' ' '";

@@ -348,6 +348,7 @@ public final class RealCluster implements AutoCloseable {
 
         Prepared(String image, Map<String, String> further) {
             super(image);
+            dockerClient = LabEngine.client();
             this.further = Map.copyOf(further);
         }
 
@@ -391,7 +392,7 @@ public final class RealCluster implements AutoCloseable {
         return new Prepared(image, further)
                 .withImagePullPolicy(ignored -> false)
                 .withNetworkMode(network)
-                .withLabels(LabEngine.labels())
+                .withLabel(LabEngine.LABEL, LabEngine.RUN)
                 .waitingFor(new AbstractWaitStrategy() {
                     @Override
                     protected void waitUntilReady() {
@@ -482,12 +483,15 @@ public final class RealCluster implements AutoCloseable {
         return links.getFirst().prefix() + "1";
     }
 
-    /** Writes a known_hosts file with every node's keys, beside the private key. */
+    /** A known_hosts file beside the private key, with the keys that the nodes had at the first call. */
     public Path knownHosts() {
         try {
-            return Files.writeString(
-                    keys.directory().resolve("known_hosts"),
-                    nodes.stream().map(RealNode::knownHosts).collect(Collectors.joining()));
+            Path file = keys.directory().resolve("known_hosts");
+            if (!Files.exists(file)) {
+                Files.writeString(file, nodes.stream().map(RealNode::knownHosts).collect(Collectors.joining()));
+                file.toFile().deleteOnExit();
+            }
+            return file;
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
@@ -520,6 +524,7 @@ public final class RealCluster implements AutoCloseable {
      */
     public void harden() {
         String peers = nodes.stream().map(RealNode::address).collect(Collectors.joining(","));
+        onEveryClusterOnce(this::enableFirewall);
         onEveryNode(node -> node.sshd("00-b-lab.conf", """
                 PasswordAuthentication no
                 KbdInteractiveAuthentication no
@@ -529,7 +534,6 @@ public final class RealCluster implements AutoCloseable {
                 Match User root Address %s
                     PermitRootLogin prohibit-password
                 """.formatted(peers)));
-        onEveryClusterOnce(this::enableFirewall);
         access(HealthyAccess.files(Instant.now()));
         onEveryNode(RealNode::recordCopy);
         onEveryNode(RealNode::awaitFirewall);

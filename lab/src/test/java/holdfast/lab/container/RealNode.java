@@ -334,13 +334,22 @@ public final class RealNode {
 
     /** The node's own {@code pve-ssl.pem}, signed by the cluster's CA, ended so many days ago. */
     public void expireNodeCertificate(int daysAgo) {
+        nodeCertificate(name, -daysAgo);
+    }
+
+    /** The node's own {@code pve-ssl.pem} is valid, but was issued for another host name. */
+    public void misnameNodeCertificate() {
+        nodeCertificate("former-name", 365);
+    }
+
+    private void nodeCertificate(String host, int daysLeft) {
         LabCertificate made = LabCertificate.signed(
                 readFile("/etc/pve/pve-root-ca.pem"),
                 readFile("/etc/pve/priv/pve-root-ca.key"),
-                name,
+                host,
                 address,
-                -730 - daysAgo,
-                -daysAgo);
+                daysLeft - 730,
+                daysLeft);
         writeFile("/etc/pve/local/pve-ssl.key", made.key());
         writeFile("/etc/pve/local/pve-ssl.pem", made.certificate());
         reloadProxy();
@@ -403,7 +412,8 @@ public final class RealNode {
     /** Installs Debian's fail2ban, and Python with it, and leaves it stopped and disabled. */
     public void installFail2ban() {
         sh("export DEBIAN_FRONTEND=noninteractive; { apt-get -qq update"
-                + " && apt-get -y -qq --no-install-recommends install fail2ban python3-systemd; } 2>&1");
+                + " && apt-get -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io"
+                + " install fail2ban python3-systemd; } 2>&1");
         sh("systemctl disable -q --now fail2ban; systemctl reset-failed fail2ban; rm -f /var/lib/fail2ban/*");
     }
 
