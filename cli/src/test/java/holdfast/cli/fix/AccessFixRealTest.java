@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Fixes of rights on a node of its own: shell, awk and pveum as they run there. */
 @Tag("containers")
+@Tag("exhaustive")
 final class AccessFixRealTest {
 
     private static final String CHECKS = "access.token-privilege-separation,access.administrators";

@@ -3,13 +3,15 @@ package holdfast.cli.fix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
-import holdfast.cli.Program;
+import holdfast.journal.JournalException;
 import holdfast.lab.container.Ran;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
+import holdfast.lab.container.SharedCluster;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,25 +43,45 @@ final class BackupRealTest {
 
     private static final String OPEN_FILES = "ls -l /proc/$(cat /run/pve-cluster.pid)/fd";
 
-    @Test
-    void copiesAreMadeKeptAndOpened(@TempDir Path directory) {
-        try (RealCluster cluster = RealCluster.start(2, Release.BOOKWORM)) {
-            RealNode node = cluster.node("pve1");
-            RealFix fix = new RealFix(cluster, directory);
-            node.sh("mkdir -p /mnt/nas && mount -t tmpfs -o size=4m nas /mnt/nas");
-            theFixMakesTheFirstCopy(node, fix);
-            aCopyHoldsEveryFile(node);
-            theOldestGoes(node);
-            whatFailsLeavesTheOldCopies(node);
-            undoKeepsTheCopies(node, directory);
-            withdrawnScriptIsFoundAndReplaced(node, fix);
-            anotherMachineGetsThem(cluster, fix);
-        }
-    }
+    private RealCluster cluster;
+    private RealNode node;
+    private RealFix fix;
 
-    private static void theFixMakesTheFirstCopy(RealNode node, RealFix fix) {
+    @BeforeEach
+    void mountStorage(@TempDir Path directory) {
+        cluster = SharedCluster.fresh(Release.BOOKWORM);
+        node = cluster.node("pve1");
+        fix = new RealFix(cluster, directory);
+        node.sh("mkdir -p /mnt/nas && mount -t tmpfs -o size=4m nas /mnt/nas");
         node.sh("echo 'IN ACCEPT -source 192.0.2.77' >/etc/pve/firewall/late.fw");
         node.await("stored", "grep -qa late.fw /var/lib/pve-cluster/config.db*");
+    }
+
+    @Test
+    void backupIsCompleteAndDoesNotDamagePmxcfs() throws JournalException {
+        NodeState before = NodeState.withRuntime(node);
+        Invocation fixed = theFixMakesTheFirstCopy(node, fix);
+        aCopyHoldsEveryFile(node);
+        undoKeepsTheCopies(node, fix, fixed);
+        before.assertStillOn(node, "undone");
+        withdrawnScriptIsFoundAndReplaced(node, fix);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void oldBackupsArePrunedAndSurviveFailures() {
+        theFixMakesTheFirstCopy(node, fix);
+        theOldestGoes(node);
+        whatFailsLeavesTheOldCopies(node);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void backupIsSentToAnotherMachine() {
+        anotherMachineGetsThem(cluster, fix);
+    }
+
+    private static Invocation theFixMakesTheFirstCopy(RealNode node, RealFix fix) {
         Invocation fixed = fix(fix, "{ to: %s, keep: 2 }".formatted(STORAGE));
         assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
         assertThat(copies(node)).hasSize(1);
@@ -68,6 +90,7 @@ final class BackupRealTest {
         assertThat(node.sh("systemctl is-enabled holdfast-backup.timer; systemctl is-active holdfast-backup.timer"))
                 .isEqualTo("enabled\nactive\n");
         assertThat(node.exec("ls -d /run/holdfast-backup").exit()).isNotZero();
+        return fixed;
     }
 
     private static void aCopyHoldsEveryFile(RealNode node) {
@@ -120,18 +143,9 @@ final class BackupRealTest {
         assertThat(node.exec("cat /var/lib/holdfast-backup/trouble").exit()).isNotZero();
     }
 
-    private static void undoKeepsTheCopies(RealNode node, Path directory) {
+    private static void undoKeepsTheCopies(RealNode node, RealFix fix, Invocation fixed) throws JournalException {
         List<String> before = copies(node);
-        Invocation undone = Program.in(directory.resolve("state"))
-                .run(
-                        "undo",
-                        "last",
-                        "--yes",
-                        "-i",
-                        directory.resolve("ops.yml").toString(),
-                        "-F",
-                        directory.resolve("ssh_config").toString());
-        assertThat(undone.code()).as(undone.out() + undone.err()).isZero();
+        fix.undo(fixed);
         assertThat(copies(node)).isEqualTo(before);
         assertThat(node.exec(
                                 "ls -d /etc/holdfast /etc/systemd/system/holdfast-* /etc/systemd/system/timers.target.wants/holdfast-* 2>/dev/null; systemctl is-active holdfast-backup.timer")
@@ -151,7 +165,6 @@ final class BackupRealTest {
         node.exec("mkdir /tmp/work && RUNTIME_DIRECTORY=/tmp/work sh " + WithdrawnScriptTest.PATH);
         assertThat(node.readFile("/var/lib/holdfast-backup/trouble")).contains("deleted write-ahead log");
         node.sh("rm -r /etc/holdfast /var/lib/holdfast-backup/trouble && systemctl restart pve-cluster");
-        node.await("quorate", "grep -q '\"quorate\": 1' /etc/pve/.members");
     }
 
     /** The other member, as a machine that keeps copies: with less room on the line than a copy needs, and then with enough. */

@@ -11,15 +11,17 @@ import holdfast.journal.Entry.State;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
+import holdfast.lab.container.SharedCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The fix of host.brute-force with Debian's fail2ban. It has its own node because fail2ban installs Python. */
+/** The fix of host.brute-force with Debian's fail2ban. */
 @Tag("containers")
 final class Fail2banRealTest {
 
@@ -33,18 +35,31 @@ final class Fail2banRealTest {
     @TempDir
     Path directory;
 
+    @Test
+    void fixKeepsExemptionsAndUndoRestoresTheNode() {
+        RealCluster cluster = SharedCluster.fresh(Release.BOOKWORM);
+        RealNode node = cluster.node("pve1");
+        attackWithFail2banStopped(node);
+        operatorsExemptionsAreKeptAndUndoRestoresTheUnit(new RealFix(cluster, directory), node);
+    }
+
+    private static void attackWithFail2banStopped(RealNode node) {
+        node.installFail2ban();
+        // Like Proxmox VE, which has no rsyslog.
+        node.sh("systemctl stop syslog.socket rsyslog && rm -f /var/log/auth.log");
+        node.sh("printf 'Port 22\\nPort 2222\\n' >/etc/ssh/sshd_config.d/ports.conf && systemctl restart ssh");
+        node.sh("for i in $(seq 110); do logger -t sshd --id=$((20000+i))"
+                + " \"Connection closed by authenticating user root 203.0.113.77 port $i [preauth]\"; done");
+    }
+
     @ParameterizedTest
     @EnumSource(Release.class)
+    @Tag("exhaustive")
     void fixUndoAndUpgrade(Release release) {
         try (RealCluster lab = RealCluster.standalone(1, release)) {
             RealNode node = lab.node("pve1");
             RealFix fix = new RealFix(lab, directory);
-            node.installFail2ban();
-            // Like Proxmox VE, which has no rsyslog.
-            node.sh("systemctl stop syslog.socket rsyslog && rm -f /var/log/auth.log");
-            node.sh("printf 'Port 22\\nPort 2222\\n' >/etc/ssh/sshd_config.d/ports.conf && systemctl restart ssh");
-            node.sh("for i in $(seq 110); do logger -t sshd --id=$((20000+i))"
-                    + " \"Connection closed by authenticating user root 203.0.113.77 port $i [preauth]\"; done");
+            attackWithFail2banStopped(node);
             TargetPlan template = fix.plan(POLICY, CHECK, node).targets().getFirst();
 
             undoOfAnOldRunStopsFail2ban(fix, node, template);
@@ -73,6 +88,7 @@ final class Fail2banRealTest {
                 ignoreip = 192.0.2.41
                 """);
         String before = node.sh(STATE);
+        NodeState state = NodeState.withRuntime(node);
         RealFix.Run run = applied(fix, fix.plan(POLICY, CHECK, node));
 
         assertThat(exempt(node, "sshd")).contains("192.0.2.40", ADMINS);
@@ -87,6 +103,7 @@ final class Fail2banRealTest {
 
         applied(fix, fix.undo(run, node));
         assertThat(node.sh(STATE)).isEqualTo(before);
+        state.assertStillOn(node, "undone");
         node.sh("rm /etc/fail2ban/jail.d/custom.conf");
     }
 

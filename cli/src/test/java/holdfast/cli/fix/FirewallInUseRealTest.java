@@ -3,16 +3,19 @@ package holdfast.cli.fix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
-import holdfast.cli.Program;
 import holdfast.fix.Outcome;
 import holdfast.journal.Entry.State;
+import holdfast.journal.JournalException;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
+import holdfast.lab.container.SharedCluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,44 +50,51 @@ final class FirewallInUseRealTest {
             ip -n guest route add default via 10.10.10.1
             """;
 
-    @Test
-    void whatIsInUseKeepsWorkingAndUndoRestoresKernelSettings(@TempDir Path directory) throws IOException {
-        try (RealCluster cluster = RealCluster.start(3, Release.BOOKWORM)) {
-            RealNode ceph = cluster.node("pve1");
-            RealNode nat = cluster.node("pve2");
-            RealNode ssh = cluster.node("pve3");
-            RealFix fix = new RealFix(cluster, directory);
-            cluster.onEveryNode(node -> node.sh(AS_SHIPPED));
-            ceph.startCephMonitor();
-            nat.sh(NAT_GUEST);
-            ssh.sshd("ports.conf", "Port 22\nPort 4185\n");
+    private RealCluster cluster;
+    private RealNode ceph;
+    private RealFix fix;
 
-            assertThat(fix.fix("ops", "", "--yes", "--checks", CHECK).out())
-                    .contains("guests behind NAT", "-j CT --zone 1", "nothing");
-            assertThat(ceph.exec("test -e /etc/pve/firewall/cluster.fw").exit()).isNotZero();
-
-            nat.sh("iptables-legacy -t raw -I PREROUTING -i fwbr+ -j CT --zone 1");
-            blockedCephRollsTheChangeBack(cluster, fix);
-
-            Invocation fixed = fix.fix("ops", "", "--yes", "--checks", CHECK);
-            assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
-            assertThat(fixed.out() + fixed.err()).doesNotContain("not verified");
-            cluster.onEveryNode(RealNode::awaitFirewall);
-            nat.sh("timeout 5 bash -c 'exec 3<>/dev/tcp/%s/3300'".formatted(ceph.address()));
-            nat.sh("ip netns exec guest ping -c 1 -w 5 " + cluster.controller());
-            try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(ssh.address(), 4185), 5000);
-            }
-            assertBridgeNetfilter(cluster, "1");
-
-            Invocation undone = Program.in(directory.resolve("state")).run("undo", "last", "--yes");
-            assertThat(undone.code()).as(undone.out() + undone.err()).isZero();
-            assertBridgeNetfilter(cluster, "0");
-        }
+    @BeforeEach
+    void startCeph(@TempDir Path directory) {
+        cluster = SharedCluster.fresh(Release.BOOKWORM);
+        ceph = cluster.node("pve1");
+        fix = new RealFix(cluster, directory);
+        cluster.onEveryNode(node -> node.sh(AS_SHIPPED));
+        ceph.startCephMonitor();
     }
 
-    private static void blockedCephRollsTheChangeBack(RealCluster cluster, RealFix fix) {
-        RealNode ceph = cluster.node("pve1");
+    @Test
+    void whatIsInUseKeepsWorkingAndUndoRestoresKernelSettings() throws IOException, JournalException {
+        RealNode nat = cluster.node("pve2");
+        RealNode ssh = cluster.node("pve3");
+        nat.sh(NAT_GUEST);
+        ssh.sshd("ports.conf", "Port 22\nPort 4185\n");
+        Map<RealNode, NodeState> before = NodeState.ofAll(cluster);
+
+        assertThat(fix.fix("ops", "", "--yes", "--checks", CHECK).out())
+                .contains("guests behind NAT", "-j CT --zone 1", "nothing");
+        assertThat(ceph.exec("test -e /etc/pve/firewall/cluster.fw").exit()).isNotZero();
+
+        nat.sh("iptables-legacy -t raw -I PREROUTING -i fwbr+ -j CT --zone 1");
+        Invocation fixed = fix.fix("ops", "", "--yes", "--checks", CHECK);
+        assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
+        assertThat(fixed.out() + fixed.err()).doesNotContain("not verified");
+        cluster.onEveryNode(RealNode::awaitFirewall);
+        nat.sh("timeout 5 bash -c 'exec 3<>/dev/tcp/%s/3300'".formatted(ceph.address()));
+        nat.sh("ip netns exec guest ping -c 1 -w 5 " + cluster.controller());
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(ssh.address(), 4185), 5000);
+        }
+        assertBridgeNetfilter(cluster, "1");
+
+        fix.undo(fixed);
+        assertBridgeNetfilter(cluster, "0");
+        before.forEach((node, state) -> state.assertStillOn(node, "undone"));
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void blockedCephRollsTheChangeBack() {
         String drop = "INPUT ! -i lo -p tcp --syn -m multiport --dports 3300,6789 -j DROP";
         Outcome outcome = fix.run()
                 .at("health check/2", () -> ceph.sh("iptables-legacy -I " + drop))

@@ -8,11 +8,14 @@ import holdfast.journal.Entry.State;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
+import holdfast.lab.container.SharedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -21,9 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * it: the node ends as it was, or as planned, never between.
  */
 @Tag("containers")
+@Tag("exhaustive")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FixFaultsTest {
 
@@ -63,30 +65,24 @@ class FixFaultsTest {
 
     private final Map<String, NodeState> before = new ConcurrentHashMap<>();
 
-    @BeforeAll
-    void start(@TempDir Path directory) {
-        cluster = RealCluster.start(3, Release.BOOKWORM);
-        fix = new RealFix(cluster, directory);
+    private final Set<RealCluster> planned = new HashSet<>();
+
+    @TempDir
+    private static Path work = Path.of("");
+
+    @BeforeEach
+    void start() {
+        cluster = SharedCluster.fresh(Release.BOOKWORM);
+        fix = new RealFix(cluster, work, 4);
+        if (planned.add(cluster)) {
+            planOnEveryNode();
+        }
+    }
+
+    private void planOnEveryNode() {
         cluster.onEveryNode(node -> {
             before.put(node.name(), NodeState.of(node));
             plans.put(node.name(), fix.plan("", SSHD, node));
-        });
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
-    }
-
-    /** What a test that failed has left must not fail the next ones. */
-    @AfterEach
-    void tidy() {
-        cluster.onEveryNode(node -> {
-            if (!before(node).differences(NodeState.of(node)).isEmpty()
-                    || !NodeState.leftovers(node).isEmpty()) {
-                node.sh(
-                        "systemctl stop 'holdfast-guard-*'; rm -rf /var/lib/holdfast/* /etc/systemd/system/holdfast-rollback-* /etc/systemd/system/*/holdfast-rollback-* /etc/ssh/sshd_config.d/*; systemctl daemon-reload; systemctl reload ssh && sleep 0.5");
-            }
         });
     }
 
@@ -197,9 +193,15 @@ class FixFaultsTest {
 
     /** Has the node's own guard do its work now instead of in minutes, where one still waits. */
     private static void settle(RealNode node, RealFix.Run run) {
+        // A rollback that is under way stops the timers itself.
+        awaitRollback(node, run);
         node.sh(
                 "for t in $(systemctl list-units --plain --no-legend 'holdfast-guard-%1$s-*.timer' | awk '{ print $1 }'); do systemctl start --wait \"${t%%.timer}.service\"; done"
                         .formatted(run.id));
+        awaitRollback(node, run);
+    }
+
+    private static void awaitRollback(RealNode node, RealFix.Run run) {
         node.await("settled", "! pgrep -f 'holdfast/%s/[r]ollback'".formatted(run.id));
     }
 
@@ -267,9 +269,8 @@ class FixFaultsTest {
             fault(
                     "a broken line between validation and reload, for a moment",
                     "reload",
-                    "echo 'Nonsense yes' >" + DROP_INS + "/zz-broken.conf; (sleep 3; rm " + DROP_INS
-                            + "/zz-broken.conf) >/dev/null 2>&1 &",
-                    "while [ -e " + DROP_INS + "/zz-broken.conf ]; do sleep 0.2; done",
+                    "echo 'Nonsense yes' >" + DROP_INS + "/zz-broken.conf",
+                    "rm -f " + DROP_INS + "/zz-broken.conf",
                     "reload: ",
                     "could not be reloaded"),
             fault(
@@ -337,6 +338,10 @@ class FixFaultsTest {
         if (fault.fault().startsWith("iptables")) {
             // Whoever does not answer is asked again until shortly before the end.
             run.within(RealFix.SHORT);
+        }
+        if (fault.step().equals("reload")) {
+            // The rollback has to reload sshd too.
+            run.at("put everything back", () -> node.sh(fault.mend()));
         }
         run.at(fault.step(), () -> node.sh("set -e; " + filled(fault.fault(), run)));
         Outcome outcome;
@@ -484,6 +489,8 @@ class FixFaultsTest {
             Outcome outcome = run.one(plan(node));
             String what = "rebooted at '%s': %s %s".formatted(step, outcome.state(), outcome.message());
             assertThat(outcome.state()).as(what).isEqualTo(State.ROLLED_BACK);
+            // The boot unit may still wait for the rollback that the controller has started.
+            awaitRollback(node, run);
             assertAsBefore(node, what);
             cluster.onEveryNode(RealNode::awaitQuorate);
         }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A selection of fixes and faults on Debian 13 with OpenSSH 10 and systemd 257, as PVE 9, on a node that stands alone. */
 @Tag("containers")
+@Tag("exhaustive")
 class FixPve9Test {
 
     private static final String SSHD = "sshd.root-login,sshd.password-authentication";

@@ -11,23 +11,22 @@ import holdfast.journal.Entry.State;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
+import holdfast.lab.container.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code holdfast fix} on a real cluster of three: each fix from fail to pass to unchanged, and each refusal. */
 @Tag("containers")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FixRealTest {
 
     private static final String SSHD = "sshd.root-login,sshd.password-authentication";
@@ -38,15 +37,10 @@ class FixRealTest {
     private RealCluster cluster;
     private RealFix fix;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path directory) {
-        cluster = RealCluster.start(3, Release.BOOKWORM);
+        cluster = SharedCluster.fresh(Release.BOOKWORM);
         fix = new RealFix(cluster, directory);
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     private RealNode node(int number) {
@@ -89,6 +83,7 @@ class FixRealTest {
 
     /** The kernel's own rules say who gets in, before and after, and the file is as it was in the end. */
     @Test
+    @Tag("exhaustive")
     void aPortThatIsOpenToEverybody() {
         String file = "/etc/pve/firewall/cluster.fw";
         String open = "[OPTIONS]\n\nenable: 1\n\n[RULES]\n\nIN ACCEPT -p tcp -dport 8006 -log nolog # for the phone\n";
@@ -114,6 +109,7 @@ class FixRealTest {
     // ------------------------------------------------------------------ sshd
 
     @Test
+    @Tag("exhaustive")
     void sshdAsTheInstallerLeavesIt() {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
@@ -140,6 +136,7 @@ class FixRealTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void sshdWithAnIncludeThatIsMissingOrTooLate() {
         RealNode node = node(2);
         String original = node.readFile("/etc/ssh/sshd_config");
@@ -154,12 +151,10 @@ class FixRealTest {
             assertThat(fix.getsIn(node, "root")).isFalse();
             takeBack(node, before);
         }
-        node.writeFile("/etc/ssh/sshd_config", original);
-        node.sh(
-                "chmod 0644 /etc/ssh/sshd_config; chown root:root /etc/ssh/sshd_config; systemctl reload ssh && sleep 0.5");
     }
 
     @Test
+    @Tag("exhaustive")
     void sshdWithALaterBlockThatOpens() {
         RealNode node = node(3);
         node.allowRootPasswordFrom("198.51.100.0/24");
@@ -170,10 +165,10 @@ class FixRealTest {
                 .contains("permitrootlogin no\n", "passwordauthentication no\n");
         assertThat(before.differences(NodeState.of(node))).hasSize(2);
         takeBack(node, before);
-        node.sh("rm " + DROP_INS + "99-legacy.conf; systemctl reload ssh && sleep 0.5");
     }
 
     @Test
+    @Tag("exhaustive")
     void whatIsAppliedIsWhatWasPlanned() {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
@@ -189,6 +184,7 @@ class FixRealTest {
     // ------------------------------------------------------------------ time, API, certificates
 
     @Test
+    @Tag("exhaustive")
     void aStoppedChronyAndOneWithoutServers() {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
@@ -202,11 +198,10 @@ class FixRealTest {
                 .anyMatch(line -> line.startsWith("/etc/chrony/sources.d/holdfast.sources: null -> 644 root:root"));
         node.sh("mv /root/lab.sources /etc/chrony/sources.d/");
         takeBack(node, before);
-        node.sh("systemctl restart chrony");
-        node.awaitSynchronized();
     }
 
     @Test
+    @Tag("exhaustive")
     void aMaskedApiAndAnExpiredAndAStaleCertificate() {
         RealNode node = node(2);
         NodeState before = NodeState.of(node);
@@ -219,12 +214,12 @@ class FixRealTest {
                 .contains("will not expire");
         node.staleServedCertificate();
         mended("", node, "certificate.*");
-        node.sh("rm -rf /var/lib/holdfast/*");
     }
 
     // ------------------------------------------------------------------ the firewall
 
     @Test
+    @Tag("exhaustive")
     void theFirewallOfTheClusterWithEverythingElseKept() {
         String text = """
                 # our own notes
@@ -267,8 +262,6 @@ class FixRealTest {
         assertThat(second.out()).contains("nothing to change");
         assertThat(NodeState.touched(node(1))).isEqualTo(touched);
         takeBack(node(1), before);
-        node(1).sh("rm /etc/pve/firewall/cluster.fw");
-        cluster.onEveryNode(node -> node.await("without rules", "! iptables-legacy -S INPUT | grep -q PVEFW"));
     }
 
     // ------------------------------------------------------------------ refusals
@@ -305,6 +298,7 @@ class FixRealTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void anEarlierFileIsNamedNotFought() {
         RealNode node = node(2);
         node.sshd("00-a-first.conf", "PermitRootLogin yes\nPasswordAuthentication yes\n");
@@ -326,8 +320,6 @@ class FixRealTest {
         node.squatOnProxyPort();
         refused(fix.plan("", "pveproxy.listening", node), NodeState.of(node), node, "port 8006 is held by openssl");
         node.sh("systemctl is-active squatter && ss -ltnpH sport = :8006 | grep -q openssl");
-        node.sh("systemctl stop squatter; systemctl start pveproxy");
-        node.awaitReady();
     }
 
     @Test
@@ -339,6 +331,24 @@ class FixRealTest {
     // ------------------------------------------------------------------ a process that is ended
 
     @Test
+    void timerRollsBackWhenTheControllerDies() {
+        RealNode node = node(1);
+        NodeState before = NodeState.withRuntime(node);
+        RealFix.Run run = fix.run().within(Duration.ofSeconds(8)).diesAt("check again");
+
+        run.untilDeath(fix.plan("", SSHD, node));
+
+        node.await(
+                "rolled back",
+                "[ -e %s/restored ] && ! pgrep -f 'holdfast/[^ *]+/rollback'".formatted(run.directory()));
+        assertThat(node.sh("journalctl -o cat -t holdfast"))
+                .containsSubsequence("wrote " + ROOT_LOGIN, "reloading", "(guard)");
+        before.assertStillOn(node, "rolled back by the timer");
+        assertThat(fix.getsIn(node, "root")).isTrue();
+    }
+
+    @Test
+    @Tag("exhaustive")
     void anInterruptPutsBackAndAKillLeavesItToTheNode() throws Exception {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
@@ -350,6 +360,7 @@ class FixRealTest {
                     "--default-signal=INT",
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Dholdfast.state=" + fix.state(),
+                    "-XX:TieredStopAtLevel=1",
                     "-cp",
                     System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                     "holdfast.cli.Main"));
@@ -377,7 +388,6 @@ class FixRealTest {
             before.assertStillOn(node, signal + ": " + said);
             assertThat(fix.getsIn(node, "root")).isTrue();
         }
-        node.sh("rm -rf /var/lib/holdfast/*");
     }
 
     private List<Path> journals() throws IOException {

@@ -2,6 +2,7 @@ package holdfast.cli.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import java.util.Arrays;
 import java.util.List;
@@ -9,38 +10,70 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * What stands on a practice node in the places that fixes write to, byte by byte.
  *
+ * @param script the shell script that read it
  * @param files mode, owner and SHA-256 of every file, and where each link leads, by path
  */
-record NodeState(Map<String, String> files) {
+record NodeState(String script, Map<String, String> files) {
 
-    private static final String PLACES = "/etc/ssh /etc/chrony /etc/default /etc/sudoers.d /etc/systemd/system"
-            + " /etc/pve/firewall /etc/pve/nodes /home/ops/.ssh";
+    private static final String PLACES = "/etc/ssh /etc/chrony /etc/default /etc/sudoers.d /etc/shadow /etc/fail2ban"
+            + " /etc/holdfast /etc/systemd/system /etc/pve/firewall /etc/pve/nodes/*/* /home/ops/.ssh";
 
-    /** Not what the HA daemon writes anew every few seconds, nor its temporary files. */
-    private static final String FILES = " -ignore_readdir_race ! -name 'lrm_status*' -type f";
+    /**
+     * The HA daemon replaces lrm_status every five seconds by renaming a temporary file. find fails if that happens while
+     * it reads the directory, even with -ignore_readdir_race, so the shell lists that directory instead.
+     */
+    private static final String READ = """
+            set -e
+            places=
+            for place in %s; do
+                case $place in */lrm_status*) continue ;; esac
+                if [ -e "$place" ]; then places="$places $place"; fi
+            done
+            find $places -type f -printf '%%p %%m %%u:%%g\\n' -o -type l -printf '%%p -> %%l\\n'
+            find $places -type f -exec sha256sum {} + | awk '{ print $2, $1 }'
+            """.formatted(PLACES);
+
+    /** The order of the lines in user.cfg has no meaning. */
+    private static final String RUNTIME = """
+            sed -n 's/./user.cfg &/p' /etc/pve/user.cfg | sort
+            systemctl list-units --plain --no-legend --state=active --type=service,timer |
+                awk '$1 !~ /^(systemd-|dbus)/ { print $1, "active" }'
+            """;
 
     /** Reads it without SSH. */
     static NodeState of(RealNode node) {
+        return read(node, READ);
+    }
+
+    /** Also holds the active units and the users, tokens and ACL entries. */
+    static NodeState withRuntime(RealNode node) {
+        return read(node, READ + RUNTIME);
+    }
+
+    /** {@link #withRuntime} for every node. */
+    static Map<RealNode, NodeState> ofAll(RealCluster cluster) {
+        Map<RealNode, NodeState> states = new ConcurrentHashMap<>();
+        cluster.onEveryNode(node -> states.put(node, withRuntime(node)));
+        return states;
+    }
+
+    private static NodeState read(RealNode node, String script) {
         Map<String, String> files = new TreeMap<>();
-        node.sh("places=$(ls -d " + PLACES + " 2>/dev/null);"
-                        + " find $places" + FILES + " -printf '%p %m %u:%g\\n';"
-                        + " find $places" + FILES + " -exec sha256sum {} + | awk '{ print $2, $1 }';"
-                        + " find $places -ignore_readdir_race ! -name 'lrm_status*' -type l -printf '%p -> %l\\n'")
-                .lines()
-                .forEach(line -> {
-                    String[] words = line.split(" ", 2);
-                    files.merge(words[0], words[1], (one, other) -> one + " " + other);
-                });
-        return new NodeState(files);
+        node.sh(script).lines().forEach(line -> {
+            String[] words = line.split(" ", 2);
+            files.merge(words[0], words[1], (one, other) -> one + " " + other);
+        });
+        return new NodeState(script, files);
     }
 
     /** The node is as it was: the same bytes, modes and owners, and nothing of any run is left about. */
     void assertStillOn(RealNode node, String what) {
-        assertThat(differences(of(node))).as("%s: different", what).isEmpty();
+        assertThat(differences(read(node, script))).as("%s: different", what).isEmpty();
         assertThat(leftovers(node)).as("%s: left over", what).isEmpty();
     }
 

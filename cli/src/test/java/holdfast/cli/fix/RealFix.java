@@ -15,10 +15,12 @@ import holdfast.fix.Share;
 import holdfast.fix.Watcher;
 import holdfast.inventory.Assignment;
 import holdfast.journal.Entry;
+import holdfast.journal.JournalException;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.node.Connector;
 import holdfast.node.NodeException;
+import holdfast.node.Phase;
 import holdfast.node.Target;
 import holdfast.node.ssh.SshConfigException;
 import holdfast.node.ssh.SshConnector;
@@ -39,6 +41,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -67,13 +70,18 @@ final class RealFix {
     private final Path config;
 
     RealFix(RealCluster cluster, Path directory) {
+        this(cluster, directory, 30);
+    }
+
+    /** @param timeout after how many seconds without a response a connection fails; short where a test drops packets */
+    RealFix(RealCluster cluster, Path directory, int timeout) {
         this.cluster = cluster;
         this.directory = directory;
         try {
             config = Files.writeString(
                     directory.resolve("ssh_config"),
-                    "Host *\n  UserKnownHostsFile %s\n  IdentityAgent none\n  ConnectTimeout 4\n  ServerAliveInterval 2\n  ServerAliveCountMax 2\n"
-                            .formatted(cluster.knownHosts()));
+                    "Host *\n  UserKnownHostsFile %s\n  IdentityAgent none\n  ConnectTimeout %d\n  ServerAliveInterval 2\n  ServerAliveCountMax %d\n"
+                            .formatted(cluster.knownHosts(), timeout, timeout / 2));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -99,6 +107,13 @@ final class RealFix {
     /** Runs {@code holdfast fix} in this process. */
     Invocation fix(String user, String policy, String... more) {
         return Program.in(state()).run(arguments(user, policy, more));
+    }
+
+    /** Runs {@code holdfast undo} for a run of {@link #fix}, which must succeed. */
+    Invocation undo(Invocation fixed) throws JournalException {
+        Invocation undone = fixed.program().run("undo", FixBench.journal(fixed).id(), "--yes");
+        assertThat(undone.code()).as(undone.out() + undone.err()).isZero();
+        return undone;
     }
 
     /** The directory in which the journals are. */
@@ -170,7 +185,7 @@ final class RealFix {
     Plan undo(Run run, RealNode node) {
         List<Entry> entries = new ArrayList<>();
         entries.add(new Entry.Started(
-                java.time.Instant.now(),
+                Instant.now(),
                 run.id,
                 "fix",
                 false,
@@ -238,7 +253,7 @@ final class RealFix {
                                 journal::add,
                                 new Hands())
                         .run(plan);
-            } catch (holdfast.journal.JournalException e) {
+            } catch (JournalException e) {
                 throw new IllegalStateException(e);
             }
         }
@@ -305,13 +320,22 @@ final class RealFix {
 
     // ------------------------------------------------------------------ who gets in
 
-    /** Whether a user gets in by a new connection, to the point of being root. */
+    /** Whether a new login of the user can become root. Waits for sshd, which closes its port during a reload. */
     boolean getsIn(RealNode node, String user) {
-        try (SshConnector connector = connector();
-                RootSession session = sessions(connector).open(target(node, user))) {
-            return session.run("id -u", Duration.ofSeconds(10), 1024).ok();
-        } catch (NodeException e) {
-            return false;
+        Instant limit = Instant.now().plus(WINDOW);
+        while (true) {
+            try (SshConnector connector = connector();
+                    RootSession session = sessions(connector).open(target(node, user))) {
+                return session.run("id -u", WINDOW, 1024).ok();
+            } catch (NodeException e) {
+                if (e.phase() != Phase.CONNECT) {
+                    return false;
+                }
+                if (Instant.now().isAfter(limit)) {
+                    throw new AssertionError("sshd of %s does not answer".formatted(node.name()), e);
+                }
+                node.await("listening on 22", "ss -ltnH sport = :22 | grep -q .");
+            }
         }
     }
 }

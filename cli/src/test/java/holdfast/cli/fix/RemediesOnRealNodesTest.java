@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * pass, changes nothing when done twice, and what takes it back does.
  */
 @Tag("containers")
+@Tag("exhaustive")
 final class RemediesOnRealNodesTest {
 
     @ParameterizedTest

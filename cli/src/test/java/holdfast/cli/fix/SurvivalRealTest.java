@@ -8,6 +8,7 @@ import holdfast.journal.JournalException;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
+import holdfast.lab.container.SharedCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What keeps a cluster of real nodes from surviving is found, mended and taken back, one fault after the other. */
 @Tag("containers")
+@Tag("exhaustive")
 final class SurvivalRealTest {
 
     private static final String CHECKS = "host.boots,cluster.versions,storage.redundancy,cluster.member-login";
@@ -23,17 +25,15 @@ final class SurvivalRealTest {
     @ParameterizedTest
     @EnumSource(Release.class)
     void whatWouldNotSurviveIsFoundAndMended(Release release, @TempDir Path directory) throws JournalException {
-        try (RealCluster cluster = RealCluster.start(3, release)) {
-            RealFix bench = new RealFix(cluster, directory);
-            assertThat(bench.fix("ops", "{}", "-b", "--check", "--checks", CHECKS)
-                            .out())
-                    .contains("nothing to change");
+        RealCluster cluster = SharedCluster.fresh(release);
+        RealFix bench = new RealFix(cluster, directory);
+        assertThat(bench.fix("ops", "{}", "-b", "--check", "--checks", CHECKS).out())
+                .contains("nothing to change");
 
-            aServiceThatRunsByHandOnly(cluster.node("pve2"), bench);
-            aMemberThatTheOthersDoNotRecognise(cluster.node("pve3"), bench);
-            aMemberWithAnOlderQemu(cluster.node("pve2"), bench);
-            aNameThatMeansTheNodeItselfAlone(cluster.node("pve1"), bench);
-        }
+        aServiceThatRunsByHandOnly(cluster.node("pve2"), bench);
+        aMemberThatTheOthersDoNotRecognise(cluster.node("pve3"), bench);
+        aMemberWithAnOlderQemu(cluster.node("pve2"), bench);
+        aNameThatMeansTheNodeItselfAlone(cluster.node("pve1"), bench);
     }
 
     /** Without the ends of its lines. */

@@ -362,13 +362,16 @@ final class UndoTest extends OwnState {
     /** A check that proposes steps, by itself or by a class of its area, has a case above. */
     @Test
     void noCheckThatMendsIsLeftOut() {
+        assertThat(Stream.of(Case.values()).flatMap(one -> Stream.of(one.check.split(","))))
+                .containsAll(checksWithAFix());
+    }
+
+    static Set<String> checksWithAFix() {
         JavaClasses classes = new ClassFileImporter().importPackages("holdfast.checks");
-        Set<String> mending = Catalogue.ALL.stream()
+        return Catalogue.ALL.stream()
                 .filter(check -> proposesSteps(classes.get(check.getClass())))
                 .map(Check::id)
                 .collect(Collectors.toCollection(TreeSet::new));
-        assertThat(Stream.of(Case.values()).flatMap(one -> Stream.of(one.check.split(","))))
-                .containsAll(mending);
     }
 
     private static boolean proposesSteps(JavaClass check) {

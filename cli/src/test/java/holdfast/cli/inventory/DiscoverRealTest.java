@@ -7,6 +7,7 @@ import holdfast.inventory.Inventory;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
+import holdfast.lab.container.SharedCluster;
 import holdfast.node.ssh.KnownKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,28 +16,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Discovery of a cluster with real sshd and RSA keys that are pinned as Proxmox VE pins them. */
 @Tag("containers")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DiscoverRealTest {
 
     private RealCluster cluster;
 
-    @BeforeAll
+    @BeforeEach
     void start() {
-        cluster = RealCluster.start(3, Release.BOOKWORM);
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
+        cluster = SharedCluster.fresh(Release.BOOKWORM);
     }
 
     private RealNode node(int number) {
@@ -192,6 +185,7 @@ class DiscoverRealTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aHungClusterFileSystemIsNotWaitedForAndNothingIsVerifiedOfOthers(@TempDir Path directory) throws Exception {
         try {
             // ops logs in by its own home; root's keys lie in the file system that hangs.

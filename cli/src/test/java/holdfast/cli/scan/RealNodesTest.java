@@ -8,6 +8,7 @@ import holdfast.inventory.Assignment;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
+import holdfast.lab.container.SharedCluster;
 import holdfast.node.Secret;
 import holdfast.node.Target;
 import holdfast.node.ssh.SshConnector;
@@ -25,17 +26,13 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program against a hardened cluster of three with real sshd, chrony, iptables and corosync: Debian 12, PVE 8. */
 @Tag("containers")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RealNodesTest {
 
     private RealCluster cluster;
@@ -43,15 +40,9 @@ class RealNodesTest {
     @TempDir
     private Path directory;
 
-    @BeforeAll
+    @BeforeEach
     void start() {
-        cluster = RealCluster.start(3, Release.BOOKWORM);
-        cluster.harden();
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
+        cluster = SharedCluster.hardened(Release.BOOKWORM);
     }
 
     private Invocation scan(String user, String... more) {
@@ -63,8 +54,10 @@ class RealNodesTest {
     }
 
     @Test
-    void aHardenedClusterIsClean() {
-        Invocation run = scan("ops");
+    void hardenedClusterIsCleanAndNoSecretLeavesIt() {
+        Invocation run = scan("ops", "-v");
+        assertThat(run.out() + run.err()).doesNotContain("PLANTED-SECRET");
+        assertThat(run.out()).doesNotContain("PRIVATE KEY");
         assertThat(run.with("fail")).as(run.out()).isEmpty();
         assertThat(run.with("unknown")).as(run.out()).isEmpty();
         assertThat(run.with("pass")).hasSize(3 * 19 + 42);
@@ -73,18 +66,22 @@ class RealNodesTest {
 
     /** They are most of what a scan costs a node (bench/README.md). */
     @Test
+    @Tag("exhaustive")
     void aScanStartsFewProcesses() {
-        // The node's own daemons start some, too, and more on a busy machine: the least of several scans is mostly
-        // ours.
-        int least = IntStream.range(0, 3)
-                .map(look -> {
-                    int before = lastProcess();
-                    assertThat(scan("ops", "-l", "pve1").code()).isZero();
-                    return lastProcess() - before;
-                })
-                .min()
-                .orElseThrow();
-        assertThat(least).isLessThan(150);
+        RealScan scans = new RealScan(cluster, directory);
+        // The first scan fills the cache of expensive probes.
+        assertThat(scans.as("ops", "-l", "pve1").code()).isZero();
+        // These daemons start processes every two seconds, which would count as the scan's.
+        String daemons =
+                "$(pidof pmxcfs-status) $(systemctl show -P MainPID pve-firewall proxmox-firewall | grep -vx 0)";
+        node(1).sh("kill -STOP " + daemons);
+        try {
+            int before = lastProcess();
+            assertThat(scans.as("ops", "-l", "pve1").code()).isZero();
+            assertThat(lastProcess() - before).isLessThan(150);
+        } finally {
+            node(1).sh("kill -CONT " + daemons);
+        }
     }
 
     private int lastProcess() {
@@ -93,115 +90,96 @@ class RealNodesTest {
 
     @Test
     void knownFaultsAreFoundAndNothingElse() {
-        try {
-            node(1).allowPasswordLogin();
-            node(1).allowRootPasswordFrom("198.51.100.0/24");
-            node(2).stopFirewallService();
-            node(2).serveExpiredCertificate();
-            node(3).stopChrony();
-            node(3).squatOnProxyPort();
+        node(1).allowPasswordLogin();
+        node(1).allowRootPasswordFrom("198.51.100.0/24");
+        node(2).stopFirewallService();
+        node(2).serveExpiredCertificate();
+        node(3).stopChrony();
+        node(3).squatOnProxyPort();
 
-            Invocation run = scan("ops");
+        Invocation run = scan("ops");
 
-            assertThat(run.with("fail"))
-                    .as(run.out())
-                    .containsExactlyInAnyOrder(
-                            "pve1 sshd.password-authentication",
-                            "pve1 sshd.root-login",
-                            "pve2 firewall.enabled",
-                            "pve2 firewall.exposure",
-                            "pve2 certificate.expiry",
-                            "pve3 time.synchronized",
-                            "pve3 pveproxy.listening",
-                            // What sits on the port takes old clients, too.
-                            "pve3 pveproxy.tls");
-            assertThat(run.with("unknown")).isEmpty();
-            assertThat(run.code()).isEqualTo(1);
-            assertThat(run.message("pve1", "sshd.password-authentication"))
-                    .contains("PasswordAuthentication yes, /etc/ssh/sshd_config.d/00-a-old-habits.conf:1");
-            assertThat(run.message("pve1", "sshd.root-login"))
-                    .contains("with a password", "198.51.100.", "/etc/ssh/sshd_config.d/99-legacy.conf:2");
-            assertThat(run.message("pve3", "pveproxy.listening")).contains("openssl");
-        } finally {
-            node(1).sh(
-                            "rm /etc/ssh/sshd_config.d/00-a-old-habits.conf /etc/ssh/sshd_config.d/99-legacy.conf; systemctl reload ssh && sleep 0.5");
-            node(2).sh(
-                            "systemctl start pve-firewall; rm /etc/pve/local/pveproxy-ssl.pem /etc/pve/local/pveproxy-ssl.key; systemctl reload pveproxy");
-            node(2).awaitFirewall();
-            node(3).sh("systemctl stop squatter; systemctl start pveproxy chrony");
-            node(3).awaitSynchronized();
-            node(3).awaitReady();
-        }
+        assertThat(run.with("fail"))
+                .as(run.out())
+                .containsExactlyInAnyOrder(
+                        "pve1 sshd.password-authentication",
+                        "pve1 sshd.root-login",
+                        "pve2 firewall.enabled",
+                        "pve2 firewall.exposure",
+                        "pve2 certificate.expiry",
+                        "pve3 time.synchronized",
+                        "pve3 pveproxy.listening",
+                        // What sits on the port takes old clients, too.
+                        "pve3 pveproxy.tls");
+        assertThat(run.with("unknown")).isEmpty();
+        assertThat(run.code()).isEqualTo(1);
+        assertThat(run.message("pve1", "sshd.password-authentication"))
+                .contains("PasswordAuthentication yes, /etc/ssh/sshd_config.d/00-a-old-habits.conf:1");
+        assertThat(run.message("pve1", "sshd.root-login"))
+                .contains("with a password", "198.51.100.", "/etc/ssh/sshd_config.d/99-legacy.conf:2");
+        assertThat(run.message("pve3", "pveproxy.listening")).contains("openssl");
     }
 
     @Test
+    @Tag("exhaustive")
     void whatHidesFromAFirstLookAtSshdsFilesIsFound() {
         RealNode node = node(2);
         String open = " PermitRootLogin yes\n PasswordAuthentication yes\n";
         String drop = "/etc/ssh/sshd_config.d/zz-hidden.conf";
-        try {
-            node.writeFile("/etc/ssh/odd dir/1.conf", "Match Address 192.0.2.9\n" + open);
-            for (String lines : List.of(
-                    "Match Address 10.99.2.0/24,!10.99.2.1\n" + open,
-                    "Match Address 10.99.2.0/24\n PermitRootLogin no\n PasswordAuthentication no\n"
-                            + "Match Address 10.99.0.0/16\n" + open,
-                    "Match Address 10.99.2.5\r\n" + open,
-                    "\"Match\" Address 2001:db8:99::/48\n" + open,
-                    "Include \"/etc/ssh/odd dir/[0-9]*.conf\"\n",
-                    "AllowUsers ops root@10.99.0.0/16,10.98.0.0/16\nMatch LocalPort 22 Address 10.98.7.*\n" + open)) {
-                node.writeFile(drop, lines);
-                node.sh("/usr/sbin/sshd -t && systemctl reload ssh && sleep 0.5");
-                Invocation run = scan("ops", "--checks", "sshd.*", "-l", node.name());
-                assertThat(run.with("fail"))
-                        .as(lines + run.out())
-                        .containsExactlyInAnyOrder("pve2 sshd.password-authentication", "pve2 sshd.root-login");
-            }
-        } finally {
-            node.sh("rm -rf " + drop + " '/etc/ssh/odd dir'; systemctl reload ssh && sleep 0.5");
+        node.writeFile("/etc/ssh/odd dir/1.conf", "Match Address 192.0.2.9\n" + open);
+        for (String lines : List.of(
+                "Match Address 10.99.2.0/24,!10.99.2.1\n" + open,
+                "Match Address 10.99.2.0/24\n PermitRootLogin no\n PasswordAuthentication no\n"
+                        + "Match Address 10.99.0.0/16\n" + open,
+                "Match Address 10.99.2.5\r\n" + open,
+                "\"Match\" Address 2001:db8:99::/48\n" + open,
+                "Include \"/etc/ssh/odd dir/[0-9]*.conf\"\n",
+                "AllowUsers ops root@10.99.0.0/16,10.98.0.0/16\nMatch LocalPort 22 Address 10.98.7.*\n" + open)) {
+            node.writeFile(drop, lines);
+            node.sh("/usr/sbin/sshd -t && systemctl reload ssh && sleep 0.5");
+            Invocation run = scan("ops", "--checks", "sshd.*", "-l", node.name());
+            assertThat(run.with("fail"))
+                    .as(lines + run.out())
+                    .containsExactlyInAnyOrder("pve2 sshd.password-authentication", "pve2 sshd.root-login");
         }
     }
 
     @Test
+    @Tag("exhaustive")
     void whoMustAlwaysGetInIsAskedAbout() {
         String check = "pve2 sshd.break-glass";
         assertThat(breakGlass("ops").with("pass")).containsExactly(check);
         assertThat(breakGlass("root").message("pve2", "sshd.break-glass"))
                 .startsWith("nobody is left who could get in in an emergency: root: PermitRootLogin no");
-        try {
-            node(2).sh("useradd -m -s /bin/bash rescue && install -d -o rescue -g rescue /home/rescue/.ssh"
-                    + " && install -o rescue -m 600 ~ops/.ssh/authorized_keys /home/rescue/.ssh/");
-            assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                    .isEqualTo("rescue: it cannot become root with sudo");
-            for (String rule : List.of("(ALL, !root) NOPASSWD: ALL", "(root) NOPASSWD: /usr/bin/id")) {
-                node(2).sh("echo 'rescue ALL=" + rule + "' >/etc/sudoers.d/rescue");
-                assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
-                        .as(rule)
-                        .endsWith("it cannot become root with sudo");
-            }
-            node(2).sh("echo 'rescue ALL=(ALL) NOPASSWD: ALL, PASSWD: ALL' >/etc/sudoers.d/rescue");
+        node(2).sh("useradd -m -s /bin/bash rescue && install -d -o rescue -g rescue /home/rescue/.ssh"
+                + " && install -o rescue -m 600 ~ops/.ssh/authorized_keys /home/rescue/.ssh/");
+        assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
+                .isEqualTo("rescue: it cannot become root with sudo");
+        for (String rule : List.of("(ALL, !root) NOPASSWD: ALL", "(root) NOPASSWD: /usr/bin/id")) {
+            node(2).sh("echo 'rescue ALL=" + rule + "' >/etc/sudoers.d/rescue");
             assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
-                    .endsWith("sudo asks for its password, and it has none");
-            // Debian's sshd lets a group of the owner alone write.
-            node(2).sh(
-                            "echo 'rescue ALL=(ALL) NOPASSWD: /usr/bin/id, ALL' >/etc/sudoers.d/rescue; chmod 775 /home/rescue/.ssh");
-            assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                    .startsWith("ops, rescue can log in");
-            assertThat(scan("rescue", "--checks", "time.synchronized", "-l", "pve2")
-                            .with("pass"))
-                    .hasSize(1);
-            node(2).sh("sed -i 's/^/command=\"true\" /' /home/rescue/.ssh/authorized_keys");
-            assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                    .isEqualTo("rescue: there is no key for it");
-            node(2).sh("chown root /home/rescue/.ssh/authorized_keys");
-            assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                    .isEqualTo("rescue: it may not read its own keys in /home/rescue/.ssh/authorized_keys");
-            node(2).sh(
-                            "chown rescue /home/rescue/.ssh/authorized_keys; chmod 777 /home/rescue/.ssh; usermod -e 1 rescue");
-            assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
-                    .contains("nobody is left", "expired", "others may write to /home/rescue/.ssh");
-        } finally {
-            node(2).sh("userdel -r rescue 2>&1; rm -f /etc/sudoers.d/rescue");
+                    .as(rule)
+                    .endsWith("it cannot become root with sudo");
         }
+        node(2).sh("echo 'rescue ALL=(ALL) NOPASSWD: ALL, PASSWD: ALL' >/etc/sudoers.d/rescue");
+        assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
+                .endsWith("sudo asks for its password, and it has none");
+        // Debian's sshd lets a group of the owner alone write.
+        node(2).sh(
+                        "echo 'rescue ALL=(ALL) NOPASSWD: /usr/bin/id, ALL' >/etc/sudoers.d/rescue; chmod 775 /home/rescue/.ssh");
+        assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
+                .startsWith("ops, rescue can log in");
+        assertThat(scan("rescue", "--checks", "time.synchronized", "-l", "pve2").with("pass"))
+                .hasSize(1);
+        node(2).sh("sed -i 's/^/command=\"true\" /' /home/rescue/.ssh/authorized_keys");
+        assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
+                .isEqualTo("rescue: there is no key for it");
+        node(2).sh("chown root /home/rescue/.ssh/authorized_keys");
+        assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
+                .isEqualTo("rescue: it may not read its own keys in /home/rescue/.ssh/authorized_keys");
+        node(2).sh("chown rescue /home/rescue/.ssh/authorized_keys; chmod 777 /home/rescue/.ssh; usermod -e 1 rescue");
+        assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
+                .contains("nobody is left", "expired", "others may write to /home/rescue/.ssh");
     }
 
     private Invocation breakGlass(String users) {
@@ -216,110 +194,91 @@ class RealNodesTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void quorumIsTheClustersOwnWord() {
-        try {
-            node(3).stopCorosync();
-            node(1).await("two of three", "corosync-quorumtool -s | grep -q 'Total votes: *2'");
-            Invocation degraded = scan("ops", "--checks", "cluster.*");
-            assertThat(degraded.with("fail"))
-                    .containsExactlyInAnyOrder(
-                            "cluster lab cluster.margin", "cluster lab cluster.quorum", "cluster lab cluster.votes");
-            assertThat(degraded.message("lab", "cluster.quorum")).contains("corosync is stopped on pve3");
-            assertThat(degraded.message("lab", "cluster.votes")).contains("only 2 of 3 votes", "pve3 is missing");
-            assertThat(degraded.message("lab", "cluster.margin")).contains("may lose only 0 votes");
-            assertThat(degraded.with("unknown")).contains("cluster lab cluster.partition");
+        node(3).stopCorosync();
+        node(1).await("two of three", "corosync-quorumtool -s | grep -q 'Total votes: *2'");
+        Invocation degraded = scan("ops", "--checks", "cluster.*");
+        assertThat(degraded.with("fail"))
+                .containsExactlyInAnyOrder(
+                        "cluster lab cluster.margin", "cluster lab cluster.quorum", "cluster lab cluster.votes");
+        assertThat(degraded.message("lab", "cluster.quorum")).contains("corosync is stopped on pve3");
+        assertThat(degraded.message("lab", "cluster.votes")).contains("only 2 of 3 votes", "pve3 is missing");
+        assertThat(degraded.message("lab", "cluster.margin")).contains("may lose only 0 votes");
+        assertThat(degraded.with("unknown")).contains("cluster lab cluster.partition");
 
-            node(2).stopCorosync();
-            cluster.onEveryNode(RealNode::awaitNotQuorate);
-            Invocation lost = scan("ops", "--checks", "cluster.quorum", "-l", "pve1");
-            assertThat(lost.with("fail")).containsExactly("cluster lab cluster.quorum");
-            assertThat(lost.message("lab", "cluster.quorum")).contains("no quorum", "1 of 3 votes", "2 are needed");
-            assertThat(lost.json().get("clusters").get(0).get("quorate").asBoolean())
-                    .isFalse();
+        node(2).stopCorosync();
+        cluster.onEveryNode(RealNode::awaitNotQuorate);
+        Invocation lost = scan("ops", "--checks", "cluster.quorum", "-l", "pve1");
+        assertThat(lost.with("fail")).containsExactly("cluster lab cluster.quorum");
+        assertThat(lost.message("lab", "cluster.quorum")).contains("no quorum", "1 of 3 votes", "2 are needed");
+        assertThat(lost.json().get("clusters").get(0).get("quorate").asBoolean())
+                .isFalse();
 
-            Invocation stopped = scan("ops", "--checks", "cluster.quorum", "-l", "pve2,pve3");
-            assertThat(stopped.with("fail")).containsExactly("cluster lab cluster.quorum");
-            assertThat(stopped.message("lab", "cluster.quorum")).contains("corosync is stopped on pve2, pve3");
-            assertThat(stopped.code()).isEqualTo(1);
+        Invocation stopped = scan("ops", "--checks", "cluster.quorum", "-l", "pve2,pve3");
+        assertThat(stopped.with("fail")).containsExactly("cluster lab cluster.quorum");
+        assertThat(stopped.message("lab", "cluster.quorum")).contains("corosync is stopped on pve2, pve3");
+        assertThat(stopped.code()).isEqualTo(1);
 
-            node(1).sh("corosync-quorumtool -e 1");
-            node(1).awaitQuorate();
-            Invocation forced = scan("ops", "--checks", "cluster.votes", "-l", "pve1");
-            assertThat(forced.message("lab", "cluster.votes"))
-                    .contains("expects 1 votes where 3 are configured", "pvecm expected");
-        } finally {
-            node(2).startCorosync();
-            node(3).startCorosync();
-            cluster.onEveryNode(RealNode::awaitQuorate);
-            node(1).sh("corosync-quorumtool -e 3");
-        }
+        node(1).sh("corosync-quorumtool -e 1");
+        node(1).awaitQuorate();
+        Invocation forced = scan("ops", "--checks", "cluster.votes", "-l", "pve1");
+        assertThat(forced.message("lab", "cluster.votes"))
+                .contains("expects 1 votes where 3 are configured", "pvecm expected");
     }
 
     @Test
+    @Tag("exhaustive")
     void aSplitClusterIsSeenFromBothSides() {
-        try {
-            cluster.partition(node(3));
-            node(3).awaitNotQuorate();
-            node(1).await("two of three", "corosync-quorumtool -s | grep -q 'Total votes: *2'");
-            Invocation run = scan("ops", "--checks", "cluster.*");
-            assertThat(run.message("lab", "cluster.quorum")).contains("pve3 has no quorum while others have");
-            assertThat(run.message("lab", "cluster.partition"))
-                    .contains("pve1, pve2 see pve1, pve2 (ring ", "pve3 sees pve3 (ring ");
-        } finally {
-            cluster.heal();
-            cluster.onEveryNode(RealNode::awaitQuorate);
-        }
+        cluster.partition(node(3));
+        node(3).awaitNotQuorate();
+        node(1).await("two of three", "corosync-quorumtool -s | grep -q 'Total votes: *2'");
+        Invocation run = scan("ops", "--checks", "cluster.*");
+        assertThat(run.message("lab", "cluster.quorum")).contains("pve3 has no quorum while others have");
+        assertThat(run.message("lab", "cluster.partition"))
+                .contains("pve1, pve2 see pve1, pve2 (ring ", "pve3 sees pve3 (ring ");
     }
 
     @Test
+    @Tag("exhaustive")
     void aHungClusterFileSystemCostsItsChecksAndNothingElse() {
-        try {
-            node(2).hangClusterFiles();
-            Invocation run = scan("ops");
-            assertThat(run.with("unknown"))
-                    .as(run.out())
-                    .contains("pve2 firewall.enabled", "pve2 certificate.expiry", "pve2 certificate.served");
-            // Root's keys lie there: no other member gets in.
-            assertThat(run.with("fail"))
-                    .as(run.out())
-                    .allMatch(finding ->
-                            finding.startsWith("pve2 ") || finding.equals("cluster lab cluster.member-login"));
-            assertThat(run.with("pass"))
-                    .contains("pve2 sshd.password-authentication", "pve2 time.synchronized", "pve1 firewall.enabled");
-            // corosync answers, but pmxcfs on one member does not: no time to touch this cluster.
-            assertThat(run.with("unknown")).contains("cluster lab cluster.config", "cluster lab cluster.quorum");
-            assertThat(run.with("pass"))
-                    .contains(
-                            "cluster lab cluster.encryption",
-                            "cluster lab cluster.links",
-                            "cluster lab cluster.margin",
-                            "cluster lab cluster.partition",
-                            "cluster lab cluster.votes");
-            assertThat(run.json().get("clusters")).hasSize(1);
-            assertThat(run.json().get("clusters").get(0).get("quorate").asBoolean())
-                    .isTrue();
-        } finally {
-            node(2).resumeClusterFiles();
-        }
+        node(2).hangClusterFiles();
+        Invocation run = scan("ops");
+        assertThat(run.with("unknown"))
+                .as(run.out())
+                .contains("pve2 firewall.enabled", "pve2 certificate.expiry", "pve2 certificate.served");
+        // Root's keys lie there: no other member gets in.
+        assertThat(run.with("fail"))
+                .as(run.out())
+                .allMatch(finding -> finding.startsWith("pve2 ") || finding.equals("cluster lab cluster.member-login"));
+        assertThat(run.with("pass"))
+                .contains("pve2 sshd.password-authentication", "pve2 time.synchronized", "pve1 firewall.enabled");
+        // corosync answers, but pmxcfs on one member does not: no time to touch this cluster.
+        assertThat(run.with("unknown")).contains("cluster lab cluster.config", "cluster lab cluster.quorum");
+        assertThat(run.with("pass"))
+                .contains(
+                        "cluster lab cluster.encryption",
+                        "cluster lab cluster.links",
+                        "cluster lab cluster.margin",
+                        "cluster lab cluster.partition",
+                        "cluster lab cluster.votes");
+        assertThat(run.json().get("clusters")).hasSize(1);
+        assertThat(run.json().get("clusters").get(0).get("quorate").asBoolean()).isTrue();
     }
 
     @Test
+    @Tag("exhaustive")
     void whatIsSwitchedOffInTheFirewallIsNamed() {
-        try {
-            node(1).disableHostFirewall();
-            node(2).useNftables();
-            Invocation run = scan("ops", "--checks", "firewall.enabled");
-            assertThat(run.with("fail")).as(run.out()).containsExactly("pve1 firewall.enabled");
-            assertThat(run.message("pve1", "firewall.enabled")).contains("host.fw says enable: 0");
-            assertThat(run.message("pve2", "firewall.enabled")).contains("nftables");
-        } finally {
-            node(1).sh("rm /etc/pve/local/host.fw");
-            node(2).sh("rm /etc/pve/local/host.fw");
-            cluster.onEveryNode(RealNode::awaitFirewall);
-        }
+        node(1).disableHostFirewall();
+        node(2).useNftables();
+        Invocation run = scan("ops", "--checks", "firewall.enabled");
+        assertThat(run.with("fail")).as(run.out()).containsExactly("pve1 firewall.enabled");
+        assertThat(run.message("pve1", "firewall.enabled")).contains("host.fw says enable: 0");
+        assertThat(run.message("pve2", "firewall.enabled")).contains("nftables");
     }
 
     @Test
+    @Tag("exhaustive")
     void aFileThatSshdHasNotReadIsNoPass() {
         try {
             node(1).writeFile("/etc/ssh/sshd_config.d/00-c-late.conf", "# touched\n");
@@ -337,6 +296,7 @@ class RealNodesTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void eachWayToBecomeRootWorksOrSaysWhatToDo() {
         assertThat(scan("noisy", "-t", "sshd").with("pass")).hasSize(3 * 5);
 
@@ -352,6 +312,7 @@ class RealNodesTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void thePasswordForSudoGoesInOnStandardInputOnly() throws Exception {
         Secret right = Secret.of(cluster.keys().carlPassword().toCharArray());
         assertThat(visitAsCarl(right).state()).isEqualTo(NodeResult.State.OK);
@@ -390,42 +351,27 @@ class RealNodesTest {
     }
 
     @Test
-    void noSecretOfANodeLeavesIt() {
-        Invocation run = scan("ops", "-v");
-        assertThat(run.out() + run.err()).doesNotContain("PLANTED-SECRET");
-        assertThat(run.out()).doesNotContain("PRIVATE KEY");
-    }
-
-    @Test
+    @Tag("exhaustive")
     void aNodeThatIsLostInMidScanIsNamedAndTheOthersAreJudged() {
-        try {
-            // The node's answers take three seconds: long enough to cut it off while they are being collected.
-            Thread cut = Thread.ofPlatform().start(() -> {
-                try {
-                    node(3).await("collecting", "ls -d /run/holdfast.* >/dev/null 2>&1");
-                    node(3).sh("""
-                            nft -f - <<'NFT'
-                            table ip cut {
-                            chain in { type filter hook input priority -300; tcp dport 22 drop; }
-                            chain out { type filter hook output priority -300; tcp sport 22 drop; }
-                            }
-                            NFT""");
-                } catch (RuntimeException e) {
-                    Thread.currentThread().interrupt();
+        // The node's answers take three seconds: long enough to cut it off while they are being collected.
+        node(3).writeFile("/root/cut", """
+                until ls -d /run/holdfast.*; do sleep 0.02; done
+                nft -f - <<'NFT'
+                table ip cut {
+                chain in { type filter hook input priority -300; tcp dport 22 drop; }
+                chain out { type filter hook output priority -300; tcp sport 22 drop; }
                 }
-            });
-            Invocation run = scan("ops");
-            assertThat(cut.isInterrupted()).isFalse();
-            assertThat(run.code()).isEqualTo(3);
-            assertThat(run.with("unknown"))
-                    .as(run.out())
-                    .isNotEmpty()
-                    .allMatch(
-                            finding -> finding.matches(
-                                    "pve3 .*|cluster lab (time[.]skew|ha[.]fencing|cluster[.]versions|cluster[.]member-login)"));
-            assertThat(run.with("pass")).contains("pve1 firewall.enabled", "pve2 firewall.enabled");
-        } finally {
-            node(3).exec("nft delete table ip cut");
-        }
+                NFT
+                """);
+        node(3).sh("systemd-run -q --collect --unit=cut sh /root/cut");
+        Invocation run = scan("ops");
+        assertThat(node(3).sh("nft list tables")).contains("table ip cut");
+        assertThat(run.code()).isEqualTo(3);
+        assertThat(run.with("unknown"))
+                .as(run.out())
+                .isNotEmpty()
+                .allMatch(finding -> finding.matches(
+                        "pve3 .*|cluster lab (time[.]skew|ha[.]fencing|cluster[.]versions|cluster[.]member-login)"));
+        assertThat(run.with("pass")).contains("pve1 firewall.enabled", "pve2 firewall.enabled");
     }
 }

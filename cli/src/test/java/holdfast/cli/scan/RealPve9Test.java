@@ -6,6 +6,7 @@ import holdfast.cli.Invocation;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
+import holdfast.lab.container.SharedCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,15 @@ class RealPve9Test {
     private Path directory;
 
     @Test
+    void hardenedClusterIsClean() {
+        Invocation run = new RealScan(SharedCluster.hardened(Release.TRIXIE), directory).as("ops");
+        assertThat(run.with("fail")).as(run.out()).isEmpty();
+        assertThat(run.with("unknown")).as(run.out()).isEmpty();
+        assertThat(run.code()).isZero();
+    }
+
+    @Test
+    @Tag("exhaustive")
     void aClusterOfTwoIsCleanButForItsMargin() {
         try (RealCluster cluster = RealCluster.start(2, Release.TRIXIE)) {
             cluster.harden();
@@ -47,6 +57,7 @@ class RealPve9Test {
     }
 
     @Test
+    @Tag("exhaustive")
     void aFreshStandaloneNodeIsAsTheInstallerLeavesIt() {
         try (RealCluster cluster = RealCluster.standalone(1, Release.TRIXIE)) {
             RealNode node = cluster.nodes().get(0);

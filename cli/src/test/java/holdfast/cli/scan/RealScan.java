@@ -1,6 +1,7 @@
 package holdfast.cli.scan;
 
 import holdfast.cli.Invocation;
+import holdfast.cli.Program;
 import holdfast.lab.container.RealCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,7 +40,7 @@ record RealScan(RealCluster cluster, Path directory) {
                     "--format",
                     "json"));
             words.addAll(List.of(more));
-            return Invocation.of(words.toArray(String[]::new));
+            return Program.in(directory.resolve("state")).run(words);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

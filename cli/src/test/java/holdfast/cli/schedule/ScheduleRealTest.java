@@ -187,6 +187,7 @@ final class ScheduleRealTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aFailedInstallationLeavesNothingHalfDone() {
         node.writeFile(
                 "/etc/systemd/system/holdfast-broken.timer.d/odd.conf", "[Timer]\nOnCalendar=\nOnCalendar=nonsense\n");
@@ -200,6 +201,7 @@ final class ScheduleRealTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void whatTheServicesUserCannotReadIsToldBeforeAnythingIsWritten() {
         node.sh("mkdir -p /root/closed && chmod 700 /root/closed && cp /etc/holdfast/fleet.yml /root/closed/");
         Ran installed = holdfast("schedule install --name closed -- -i /root/closed/fleet.yml --private-key /root/key");
@@ -212,6 +214,7 @@ final class ScheduleRealTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aNamedUserComparesWithTheApprovedRunOfAHistoryOfItsOwn() {
         node.sh("useradd --system --home-dir /var/lib/watcher --create-home watcher;"
                 + " install -d -o watcher -m 700 /var/lib/watcher/state;"

@@ -7,6 +7,7 @@ import holdfast.cli.OwnState;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
+import holdfast.lab.container.SharedCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,16 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import tools.jackson.databind.JsonNode;
 
 /** {@code holdfast token} on systems of their own: what is said of a token is what its API says. */
 @Tag("containers")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RealTokenTest extends OwnState {
 
     /** A user for each test; all but {@code ci@pve} and {@code bare@pve} have a right that a token can share. */
@@ -52,16 +50,13 @@ final class RealTokenTest extends OwnState {
     @SuppressWarnings("NullAway.Init")
     private RealCluster cluster;
 
-    @BeforeAll
+    @BeforeEach
     void start() {
-        cluster = RealCluster.start(3, Release.BOOKWORM);
+        cluster = SharedCluster.fresh(Release.BOOKWORM);
         cluster.shortenDelays();
         cluster.access(USER_CFG);
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
+        // The log of a lab node does not exist before the first request.
+        cluster.onEveryNode(node -> node.sh("runuser -u www-data touch /var/log/pveproxy/access.log"));
     }
 
     // ------------------------------------------------------------------ how it is asked
@@ -209,6 +204,7 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aSecretThatDoesNotArriveLeavesNoToken() throws IOException, InterruptedException {
         Path vault = directory.resolve("vault");
         assertThat(says(
@@ -230,6 +226,8 @@ final class RealTokenTest extends OwnState {
         assertThat(secrets()).isEqualTo(secretsBefore);
 
         Path away = Files.createDirectory(directory.resolve("away"));
+        // The verification of the token waits for the API, so the directory is gone before the secret is written.
+        first().sh("systemctl kill -s STOP pveproxy");
         Thread thief = Thread.ofPlatform().start(() -> {
             first().await("made", "grep -q 'rev@pve!lost' /etc/pve/user.cfg");
             try {
@@ -237,6 +235,7 @@ final class RealTokenTest extends OwnState {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+            first().sh("systemctl kill -s CONT pveproxy");
         });
         assertThat(says(
                         4,
@@ -251,54 +250,44 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aMemberWhoseApiIsDownIsNamedAndHoldsUpNothing() {
         RealNode down = cluster.node("pve2");
         down.stopProxy();
-        try {
-            assertThat(says(
-                            0,
-                            create(
-                                    "diag@pve!two",
-                                    "--secret-file",
-                                    directory.resolve("two.secret").toString())))
-                    .contains("200 for /version, asked of pve1, pve3; not told by pve2: ");
-        } finally {
-            down.sh("systemctl start pveproxy");
-            down.awaitReady();
-        }
+        assertThat(says(
+                        0,
+                        create(
+                                "diag@pve!two",
+                                "--secret-file",
+                                directory.resolve("two.secret").toString())))
+                .contains("200 for /version, asked of pve1, pve3; not told by pve2: ");
     }
 
     @Test
+    @Tag("exhaustive")
     void withoutQuorumNothingIsChanged() {
         made("rev@pve", "stays", in(30));
         cluster.node("pve3").stopCorosync();
-        try {
-            first().await("two left", "corosync-quorumtool -s | grep -q '^Nodes: *2$'");
-            // The last two members that make a quorum: a write costs none of them.
-            made("rev@pve", "urgent", in(30));
-            assertThat(says(0, "revoke", "rev@pve!urgent", "--yes", "--watch", "0"))
-                    .contains("revoked rev@pve!urgent in");
-            String before = users();
-            cluster.node("pve2").stopCorosync();
-            first().awaitNotQuorate();
-            String file = directory.resolve("none.secret").toString();
-            assertThat(says(4, create("rev@pve!none", "--secret-file", file))).contains("nothing was changed");
-            assertThat(says(4, "revoke", "rev@pve!stays", "--yes")).contains("nothing was changed");
-            assertThat(says(4, "rotate", "rev@pve!stays", "--secret-file", file))
-                    .contains("nothing was changed");
-            assertThat(says(4, "drill")).contains("nothing was changed");
-            assertThat(users()).isEqualTo(before);
-            assertThat(Path.of(file)).doesNotExist();
-        } finally {
-            cluster.node("pve2").startCorosync();
-            cluster.node("pve3").startCorosync();
-            cluster.nodes().forEach(RealNode::awaitQuorate);
-        }
+        first().await("two left", "corosync-quorumtool -s | grep -q '^Nodes: *2$'");
+        // The last two members that make a quorum: a write costs none of them.
+        made("rev@pve", "urgent", in(30));
+        assertThat(says(0, "revoke", "rev@pve!urgent", "--yes", "--watch", "0")).contains("revoked rev@pve!urgent in");
+        String before = users();
+        cluster.node("pve2").stopCorosync();
+        first().awaitNotQuorate();
+        String file = directory.resolve("none.secret").toString();
+        assertThat(says(4, create("rev@pve!none", "--secret-file", file))).contains("nothing was changed");
+        assertThat(says(4, "revoke", "rev@pve!stays", "--yes")).contains("nothing was changed");
+        assertThat(says(4, "rotate", "rev@pve!stays", "--secret-file", file)).contains("nothing was changed");
+        assertThat(says(4, "drill")).contains("nothing was changed");
+        assertThat(users()).isEqualTo(before);
+        assertThat(Path.of(file)).doesNotExist();
     }
 
     // ------------------------------------------------------------------ rotating
 
     @Test
+    @Tag("exhaustive")
     void aRotationEndsWhenTheNewTokenIsUsedByItsUsers() throws IOException {
         String old = made("rot@pve", "ci", in(30));
         assertThat(version(first(), "rot@pve!ci", old)).isEqualTo(200);
@@ -331,6 +320,7 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aTokenThatIsStillUsedGoesOnlyWithFinish() throws IOException {
         String old = made("rot@pve", "busy", in(30));
         Path file = directory.resolve("busy.secret");
@@ -349,6 +339,7 @@ final class RealTokenTest extends OwnState {
     // ------------------------------------------------------------------ containing
 
     @Test
+    @Tag("exhaustive")
     void whoGoesOnTryingARevokedTokenIsNamed() throws InterruptedException {
         String secret = made("rev@pve", "leaked", in(30));
         assertThat(version(first(), "rev@pve!leaked", secret)).isEqualTo(200);
@@ -399,7 +390,7 @@ final class RealTokenTest extends OwnState {
 
     @Test
     void aDrillTimesEveryMemberAndLeavesNothing() {
-        // Whatever is left of other tests goes with this.
+        // pveum rewrites the file in its own format.
         first().sh("pveum user modify root@pam --comment drill");
         String before = users();
         assertThat(says(0, "drill"))
@@ -428,6 +419,7 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aTokenThatWorksIsToldToWork() throws IOException {
         String secret = made("diag@pve", "works", in(30));
         Map<String, String> steps = diagnosed(
@@ -463,6 +455,7 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void whatKeepsATokenOutIsNamed() {
         made("diag@pve", "over", in(-3));
         assertThat(diagnosed(1, "diag@pve!over"))
@@ -505,29 +498,25 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aStoppedProxyIsNamed() throws IOException {
         String secret = made("diag@pve", "proxy", in(30));
         RealNode down = cluster.node("pve2");
         down.stopProxy();
-        try {
-            assertThat(diagnosed(
-                            1,
-                            "diag@pve!proxy",
-                            "--secret-from",
-                            kept("proxy", secret).toString()))
-                    .containsEntry("API reachable", "wrong pve2: nothing listens on port 8006")
-                    .containsEntry("services", "wrong pve2: pveproxy.service is inactive")
-                    .hasEntrySatisfying(
-                            "authentication", step -> assertThat(step).startsWith("unknown pve2:"));
-        } finally {
-            down.sh("systemctl start pveproxy");
-            down.awaitReady();
-        }
+        assertThat(diagnosed(
+                        1,
+                        "diag@pve!proxy",
+                        "--secret-from",
+                        kept("proxy", secret).toString()))
+                .containsEntry("API reachable", "wrong pve2: nothing listens on port 8006")
+                .containsEntry("services", "wrong pve2: pveproxy.service is inactive")
+                .hasEntrySatisfying("authentication", step -> assertThat(step).startsWith("unknown pve2:"));
     }
 
     // ------------------------------------------------------------------ the next release
 
     @Test
+    @Tag("exhaustive")
     void proxmoxVe9DoesTheSame() throws IOException {
         RealCluster members = cluster;
         try (RealCluster nine = RealCluster.standalone(1, Release.TRIXIE)) {
