@@ -146,8 +146,10 @@ public record ProxmoxChains(
                 .findFirst();
     }
 
+    /** A rule with a rate limit or a quota passes the other connections on. */
     private static boolean endsChain(Rule rule) {
         return rule.conditions().stream().noneMatch(Condition.Port.class::isInstance)
+                && rule.texts().stream().noneMatch(text -> text.text().matches("(?s).*(limit|quota).*"))
                 && (rule.action() instanceof Action.Drop
                         || rule.action() instanceof Action.Return
                         || REJECTS.contains(target(rule)));

@@ -270,6 +270,7 @@ final class EnabledTest {
                 "-A INPUT -s 0.0.0.0/0 -j ACCEPT",
                 "-A INPUT -s 192.0.2.0/24 -j ACCEPT\n-A INPUT -s 0.0.0.0/0 -j ACCEPT",
                 "-A INPUT -p udp -j ACCEPT",
+                "-A INPUT -p tcp -m limit --limit 1/min -j DROP\n-A INPUT -p tcp -m tcp --dport 22 -j ACCEPT",
                 "-A INPUT -p tcp -m tcp --dport 22 --tcp-flags FIN,SYN,RST,ACK SYN -j ACCEPT",
                 "-A INPUT ! -s 192.0.2.0/24 -p tcp -j ACCEPT",
                 "-A INPUT -j custom\n-A custom -s 192.0.2.1/32 -j DROP\n-A custom -p tcp -m tcp --dport 22 -j ACCEPT",
