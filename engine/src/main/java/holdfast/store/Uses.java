@@ -51,12 +51,12 @@ public final class Uses {
      * @param seen by cluster: makes what is known now from what was known before
      * @throws StoreException when it cannot be written
      */
-    public void remember(Map<String, UnaryOperator<Memory>> seen) throws StoreException {
+    public void remember(Map<String, UnaryOperator<Memory>> seen, Instant now) throws StoreException {
         transactions.writing("written", () -> {
             for (Map.Entry<String, UnaryOperator<Memory>> one : seen.entrySet()) {
                 write(one.getKey(), one.getValue().apply(read(one.getKey())));
             }
-            forget(Instant.now());
+            forget(now);
             return seen.size();
         });
     }

@@ -519,7 +519,10 @@ abstract class StoreContract {
             Memory seen = uses("ann@pve", "192.0.2." + i, i);
             work.add(() -> {
                 try (Store store = open()) {
-                    store.uses().remember(Map.of("lab", before -> both(before, seen), "other", before -> seen));
+                    store.uses()
+                            .remember(
+                                    Map.of("lab", before -> both(before, seen), "other", before -> seen),
+                                    Instant.now());
                 }
                 return "";
             });
@@ -538,7 +541,7 @@ abstract class StoreContract {
             assertThat(known.found()).containsOnlyKeys("ann@pve");
             assertThat(store.uses().memory("other").usesOf("ann@pve")).hasSize(1);
             assertThat(store.uses().memory("nobody")).isEqualTo(Memory.NONE);
-            store.uses().remember(Map.of("lab", before -> Memory.NONE));
+            store.uses().remember(Map.of("lab", before -> Memory.NONE), Instant.now());
             assertThat(store.uses().memory("lab")).isEqualTo(Memory.NONE);
             assertThat(store.uses().memory("other")).isNotEqualTo(Memory.NONE);
         }
@@ -829,7 +832,7 @@ abstract class StoreContract {
             assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
             assertThat(store.verify(Claims.NONE).faults()).isEmpty();
             assertThat(store.uses().memory("lab")).isEqualTo(Memory.NONE);
-            store.uses().remember(Map.of("lab", before -> uses("ann@pve", "192.0.2.1", 1)));
+            store.uses().remember(Map.of("lab", before -> uses("ann@pve", "192.0.2.1", 1)), Instant.now());
             add(store, SomeRuns.fleet(2, 3, 4));
             assertThat(store.verify(Claims.NONE).faults()).isEmpty();
         }

@@ -133,13 +133,14 @@ public final class FixCommand implements Callable<Integer> {
         // What is changed is said each time.
         inventory.chosen().forEach(notices);
         loaded.notices(hosts).forEach(facts);
+        Sessions sessions = ssh.sessions(notices);
         Instant started = environment.now();
         String id = RunOptions.runId(started);
         List<Assignment> assignments = ssh.assignments(hosts, notices, facts).stream()
                 .map(node -> new Assignment(
                         former.located(node.target()), revoke ? node.policy().revokingInUse() : node.policy()))
                 .toList();
-        try (Sessions sessions = ssh.sessions(notices);
+        try (sessions;
                 ChangeOperation operation =
                         new ChangeOperation(screen, notices, options, fixing, spec, id, "fix", started, gates);
                 Archive archive = Archive.open(store, false, notices)) {

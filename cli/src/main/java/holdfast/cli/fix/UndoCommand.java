@@ -137,13 +137,14 @@ public final class UndoCommand implements Callable<Integer> {
         overtaken.forEach((target, later) -> notices.accept(
                 "%s: run %s is undone there already, and what stands there now is of run %s: undo that one"
                         .formatted(target, recorded.id(), later)));
+        Sessions sessions = ssh.sessions(notices);
         Instant started = environment.now();
         String id = RunOptions.runId(started);
         // All of the inventory: a cluster's change is proved on its other members too.
         List<Assignment> assignments = ssh.assignments(loaded.hosts(), notices, facts).stream()
                 .map(node -> new Assignment(former.located(node.target()), node.policy()))
                 .toList();
-        try (Sessions sessions = ssh.sessions(notices);
+        try (sessions;
                 ChangeOperation operation =
                         new ChangeOperation(screen, notices, options, fixing, spec, id, "undo", started, gates);
                 Archive archive = Archive.open(store, false, notices)) {

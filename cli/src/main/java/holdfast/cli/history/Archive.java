@@ -174,7 +174,7 @@ public final class Archive implements AutoCloseable {
         Map<String, UnaryOperator<Memory>> seen = new HashMap<>();
         uses.forEach((cluster, use) -> seen.put(cluster, use::after));
         try {
-            store.get().uses().remember(seen);
+            store.get().uses().remember(seen, notices.environment().now());
         } catch (StoreException e) {
             broken = true;
             notices.trouble("who used the API could not be stored: " + e.why());

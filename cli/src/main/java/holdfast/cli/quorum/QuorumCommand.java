@@ -59,7 +59,6 @@ import picocli.CommandLine.Option;
         })
 public final class QuorumCommand implements Callable<Integer> {
 
-    /** Often enough for a person, and nothing that a node notices. */
     @Mixin
     private InventoryOptions inventory;
 
