@@ -5,14 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import holdfast.text.Digests;
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -33,6 +34,8 @@ final class Anonymizer {
     private static final Pattern PRIVATE = Pattern.compile("(10|192\\.168|172\\.(1[6-9]|2\\d|3[01]))\\..*");
 
     private final Map<String, String> names = new HashMap<>();
+    private final Map<String, String> inventory = new HashMap<>();
+    private final Map<String, String> ipv6Groups = new HashMap<>();
     private final Map<String, String> networks = new HashMap<>();
 
     /** What is replaced, and how; at one position the first rule that matches applies. */
@@ -43,46 +46,59 @@ final class Anonymizer {
     private Anonymizer(Recording recording) {
         String text = recording.text();
         int number = 0;
-        for (String node : recording.nodes().keySet()) {
-            names.put(node, "pve" + ++number);
-            found(Pattern.quote(node) + "\\.((?:[a-z0-9-]+\\.)+[a-z]+)", text)
-                    .forEach(domain -> names.put(domain, "example.com"));
+        for (var node : recording.nodes().entrySet()) {
+            String replacement = "pve" + ++number;
+            String own = new Recording("", recording.recordedAt(), new TreeMap<>(Map.ofEntries(node))).text();
+            // The inventory may call the node by an address or an alias.
+            Stream.concat(Stream.of(node.getKey()), found("\"nodename\": \"([^\"]+)", own))
+                    .forEach(name -> {
+                        names.put(name, replacement);
+                        found(Pattern.quote(name) + "\\.((?:[a-z0-9-]+\\.)+[a-z]+)", text)
+                                .forEach(domain -> names.put(domain, "example.com"));
+                    });
+            inventory.put(node.getKey(), replacement);
         }
         found("cluster_name: (\\S+)", text).forEach(cluster -> names.put(cluster, "recorded"));
         // The cluster's own network comes first, so that it gets the same replacement in every recording.
         Stream.concat(
                         found("\"ip\": \"([\\d.]+)\"", text),
                         found("(" + IPV4 + ")", text).sorted())
-                .forEach(address -> names.put(hex(address), hex(ipv4(address))));
-        names.entrySet()
-                .removeIf(name ->
-                        name.getKey().equals(name.getValue()) && !name.getKey().startsWith("pve"));
+                .filter(address -> !GENERIC.matcher(address).matches())
+                .forEach(address -> {
+                    names.put(hex(octets(address)), hex(octets(ipv4(address))));
+                    names.put(
+                            hex(octets(address).reversed()),
+                            hex(octets(ipv4(address)).reversed()));
+                });
 
         Certificates certificates = new Certificates(text, this::replace);
         rules.put("-----BEGIN [A-Z ]+-----[^-]+-----END [A-Z ]+-----", certificates::replace);
-        rules.put("AAAA[BCE][A-Za-z0-9+/]{40,}={0,2}", Anonymizer::sshKey);
+        rules.put("AAAA[B-I][A-Za-z0-9+/]{40,}={0,2}", Anonymizer::sshKey);
         rules.put("SHA256:[A-Za-z0-9+/]{43}", key -> "SHA256:" + base64(key, 32).replace("=", ""));
         rules.put("AQ[A-Za-z0-9+/]{36}==", cephKey -> base64(cephKey, 28));
         rules.put("\\$(?:\\d[a-z]?|y)\\$[./A-Za-z0-9$=]{20,}", passwordHash -> "$5$removed");
         rules.put("\\b\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}\\b", Anonymizer::digits);
         rules.put("\\b\\p{XDigit}{32,}\\b", value -> value.contains("0".repeat(24)) ? value : digits(value));
         rules.put("\\b\\p{XDigit}{2}(?::\\p{XDigit}{2}){5,}\\b", Anonymizer::digits);
-        rules.put(
-                "\\b(?:[23]\\p{XDigit}{3}|f[cde]\\p{XDigit}{2}):[\\p{XDigit}]{0,4}:[\\p{XDigit}:]*", Anonymizer::ipv6);
+        rules.put("\\b(?:[23]\\p{XDigit}{3}|f[cde]\\p{XDigit}{2}):[\\p{XDigit}]{0,4}:[\\p{XDigit}:]*", this::ipv6);
         rules.put(IPV4, this::ipv4);
         rules.put(
                 "(?<![A-Za-z0-9])(?:%s)(?![A-Za-z0-9])"
-                        .formatted(names.keySet().stream().map(Pattern::quote).collect(Collectors.joining("|"))),
+                        .formatted(names.keySet().stream()
+                                .sorted(Comparator.comparingInt(String::length).reversed())
+                                .map(Pattern::quote)
+                                .collect(Collectors.joining("|"))),
                 name -> names.getOrDefault(name, name));
         rules.put(
-                "@(?!openssh\\.com|libssh\\.org|lysator\\.liu)(?:[a-z0-9-]+\\.)+(?:[a-z]{2,3}|info|test)\\b",
+                "@(?!openssh\\.com|libssh\\.org|lysator\\.liu)(?:[a-z0-9-]+\\.)+(?!service|timer|socket|target|slice|scope|mount)[a-z]{2,}\\b",
                 domain -> "@example.com");
         pattern = Pattern.compile(
                 rules.keySet().stream().map(rule -> "(" + rule + ")").collect(Collectors.joining("|")));
     }
 
     static Recording anonymize(Recording recording) {
-        return recording.edited(new Anonymizer(recording)::replace);
+        Anonymizer anonymizer = new Anonymizer(recording);
+        return recording.edited(anonymizer.inventory, anonymizer::replace);
     }
 
     private String replace(String text) {
@@ -111,22 +127,27 @@ final class Anonymizer {
         return networks.computeIfAbsent(network, key -> replacement) + address.substring(network.length());
     }
 
-    /** As in chrony's reference id. */
-    private static String hex(String address) {
-        return Stream.of(address.split("\\."))
+    private static List<String> octets(String address) {
+        return List.of(address.split("\\."));
+    }
+
+    /** As in chrony's reference id and, with the octets reversed, in /proc/net/route. */
+    private static String hex(List<String> octets) {
+        return octets.stream()
                 .map(octet -> "%02X".formatted(Integer.parseInt(octet)))
                 .collect(Collectors.joining());
     }
 
-    /** Replaces each group of four digits after the first, which says what kind of address it is. */
-    private static String ipv6(String address) {
+    /** Numbers the groups after the first, which says what kind of address it is. Equal prefixes stay equal. */
+    private String ipv6(String address) {
         boolean clockTime = !address.contains("::") && address.split(":").length < 8;
-        return clockTime || address.startsWith("2001:db8:")
-                ? address
-                : address.substring(0, 4)
-                        + Pattern.compile("\\p{XDigit}{3,4}")
-                                .matcher(address.substring(4))
-                                .replaceAll((MatchResult group) -> digits(group.group()));
+        if (clockTime || address.startsWith("2001:db8:")) {
+            return address;
+        }
+        return Pattern.compile("(?<=:)(?!0+\\b)\\p{XDigit}+").matcher(address).replaceAll(group -> {
+            String next = Integer.toHexString(0xa000 + ipv6Groups.size());
+            return ipv6Groups.computeIfAbsent(address.substring(0, group.end()), prefix -> next);
+        });
     }
 
     /** Other hexadecimal digits in the same places. */

@@ -47,6 +47,7 @@ final class AnonymizerTest {
                 "2a01:4f8:c17:b8f::2",
                 "fe80::be24:11ff:fe5e:a77",
                 "anna@corp.de",
+                "anna@corp.internal",
                 "castor"
             })
     void valueIsReplacedTheSameWayEverywhere(String value) {
@@ -57,8 +58,23 @@ final class AnonymizerTest {
 
     @Test
     void subnetsAndNamesStayConsistent() {
-        assertThat(anonymized("castor", "cluster_name: prod\n172.16.5.11 castor.corp.de\n172.16.5.0/24 prod AC10050B"))
-                .isEqualTo("cluster_name: recorded\n10.200.5.11 pve1.example.com\n10.200.5.0/24 recorded 0AC8050B");
+        assertThat(anonymized(
+                        "castor",
+                        "cluster_name: prod\n172.16.5.11 castor.corp.de\n172.16.5.0/24 prod AC10050B 0B0510AC"))
+                .isEqualTo(
+                        "cluster_name: recorded\n10.200.5.11 pve1.example.com\n10.200.5.0/24 recorded 0AC8050B 0B05C80A");
+    }
+
+    @Test
+    void hostNameIsReplacedWhenTheInventoryUsesAnAlias() {
+        assertThat(anonymized("first", "\"nodename\": \"castor\" castor.corp.de"))
+                .isEqualTo("\"nodename\": \"pve1\" pve1.example.com");
+    }
+
+    @Test
+    void ipv6SubnetsStayConsistent() {
+        assertThat(anonymized("castor", "2a01:4f8:c17:b::2 2a01:4f8:c17:b::/64"))
+                .isEqualTo("2a01:a000:a001:a002::a003 2a01:a000:a001:a002::/64");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
 import holdfast.cli.TemporaryDirectory;
+import holdfast.lab.access.HealthyAccess;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.Release;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -48,6 +48,8 @@ final class RecordTool {
     private static void recordLab(Release release, String healthy, String faulty, Path directory) throws IOException {
         try (RealCluster cluster = RealCluster.start(3, release)) {
             cluster.harden();
+            // Recordings are replayed with the default policy, which approves no second administrator.
+            cluster.node("pve1").sh("pveum acl delete / --roles Administrator --users " + HealthyAccess.ADMINISTRATOR);
             Path inventory = Files.writeString(directory.resolve("lab.yml"), cluster.inventory("ops"));
             Path config = Files.writeString(
                     directory.resolve("ssh_config"),
@@ -66,31 +68,28 @@ final class RecordTool {
         try (TemporaryDirectory directory = TemporaryDirectory.create()) {
             Program program = new Program(directory.path(), ssh -> new Recorder(ssh.get(), nodes), Clock.systemUTC());
             Instant started = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-            List<Invocation> live = new ArrayList<>();
             for (String command : COMMANDS) {
                 Invocation run = program.run(Stream.concat(Stream.of(command.split(" ")), options.stream())
                         .toList());
                 assertThat(run.code()).as("%s: %s", command, run.err()).isIn(0, 1, 3);
-                live.add(run);
+                assertThat(nodes)
+                        .as("three nodes have to answer: %s%s", run.out(), run.err())
+                        .hasSize(3);
             }
-            assertThat(nodes)
-                    .as("the nodes that answered: %s", live.getLast().out())
-                    .hasSize(3);
-            Recording recording = Anonymizer.anonymize(new Recording(origin, started, nodes));
-            Invocation replayed = new Replay(name, recording, directory.path())
-                    .run(COMMANDS.getFirst().split(" "));
-            assertThat(results(replayed))
+            Recording original = new Recording(origin, started, nodes);
+            Recording recording = Anonymizer.anonymize(original);
+            assertThat(results(new Replay(name, recording, directory.path())))
                     .as("the results after names, addresses and keys were replaced")
-                    .containsExactlyInAnyOrderElementsOf(results(live.getFirst()));
+                    .containsExactlyInAnyOrderElementsOf(results(new Replay(name, original, directory.path())));
             recording.write(Recording.DIRECTORY.resolve(name + ".json"));
         }
     }
 
-    /** Without the nodes' names, which differ, and without the clocks' offsets, which are not recorded. */
-    private static List<String> results(Invocation scan) {
+    /** Status and check of each finding; the nodes' names differ. */
+    private static List<String> results(Replay replay) {
+        Invocation scan = replay.run(COMMANDS.getFirst().split(" "));
         return Stream.of("pass", "fail", "unknown", "skip")
                 .flatMap(status -> scan.with(status).stream().map(found -> status + found.replaceAll(".* ", " ")))
-                .filter(result -> !result.endsWith("time.skew"))
                 .toList();
     }
 }

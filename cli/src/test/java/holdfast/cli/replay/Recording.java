@@ -66,13 +66,15 @@ public record Recording(String origin, Instant recordedAt, NavigableMap<String, 
         return LOADED.computeIfAbsent(name, key -> JSON.readValue(DIRECTORY.resolve(name + ".json"), Recording.class));
     }
 
-    /** With the edit applied to every node name, key fingerprint and output. */
-    Recording edited(UnaryOperator<String> edit) {
+    /** With other node names, and the edit applied to every key fingerprint and output. */
+    Recording edited(Map<String, String> names, UnaryOperator<String> edit) {
         NavigableMap<String, Node> edited = new TreeMap<>();
         nodes.forEach((name, node) -> {
             NavigableMap<String, Output> probes = new TreeMap<>();
             node.probes().forEach((key, output) -> probes.put(key, output.edited(edit)));
-            edited.put(edit.apply(name), new Node(node.user(), edit.apply(node.key()), node.offered(), probes));
+            edited.put(
+                    names.getOrDefault(name, name),
+                    new Node(node.user(), edit.apply(node.key()), node.offered(), probes));
         });
         return new Recording(origin, recordedAt, edited);
     }

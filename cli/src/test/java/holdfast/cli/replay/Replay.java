@@ -118,17 +118,15 @@ public final class Replay implements Connector {
         return this;
     }
 
-    /** Takes a node's output of the probes with this prefix from the faulty recording of the same cluster. */
+    /** Takes a node's output of the probes with this prefix from the faulty recording; fails when there is none. */
     public Replay fault(String node, String probes) {
-        Objects.requireNonNull(Recording.named(name.replace("healthy", "faulty"))
-                        .nodes()
-                        .get(node))
-                .probes()
-                .forEach((key, output) -> {
-                    if (key.startsWith(probes)) {
-                        outputs(node).put(key, output);
-                    }
-                });
+        Recording faulty = Recording.named(name.replace("healthy", "faulty"));
+        Map<String, Output> found =
+                Objects.requireNonNull(faulty.nodes().get(node), node).probes().subMap(probes, probes + "~");
+        if (found.isEmpty()) {
+            throw new AssertionError("no probe's name starts with " + probes);
+        }
+        outputs(node).putAll(found);
         return this;
     }
 
@@ -188,9 +186,10 @@ public final class Replay implements Connector {
         if (!missing.isEmpty()) {
             throw new AssertionError("""
                     The recording %s has no output for %s.
-                    A probe was added or changed. Record again from the container lab:
-                        lab/record
-                    lab/README.md explains how to record from Proxmox VE.""".formatted(name, missing));
+                    A probe was added or changed. Record again from a test cluster, as lab/README.md explains:
+                        lab/record NAME ORIGIN -i INVENTORY
+                    Without Proxmox VE, replace all recordings with the container lab's:
+                        lab/record""".formatted(name, missing));
         }
     }
 
