@@ -84,7 +84,7 @@ restore_services() {
     # The workers keep the certificate, the ciphers and the log file that they started with.
     systemctl try-reload-or-restart pveproxy
     # This also clears the penalties of OpenSSH 10.
-    systemctl restart ssh
+    systemctl restart ssh || { journalctl -q -o cat -n 10 -u ssh; return 1; }
     if grep -q ^/etc/chrony/ "$S/changed" || ! synchronized 2>/dev/null; then systemctl restart chrony; fi
     missing units | xargs -r systemctl start
     for condition in all_members synchronized serves_certificate accepts_ssh; do await "$condition"; done
