@@ -290,8 +290,8 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
           <configuration>
-            <!-- Error Prone reads javac's inside: a forked javac of the toolchain gets the keys to it. -->
-            <fork>true</fork>
+            <!-- javac runs inside Maven, where Error Prone is warm after the first module; .mvn/jvm.config opens javac to it.
+                 If Maven's JDK is older than 21, the toolchain's javac is forked and gets the same options with -J. -->
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <compilerArgs combine.children="append">
