@@ -96,6 +96,7 @@ final class LaunchedTest extends OwnState {
 
     @Test
     @Tag("netns")
+    @Tag("exhaustive")
     void worksWithNoexecTmpAndReadOnlyHome() throws IOException, InterruptedException {
         Files.write(directory.resolve("backup.tar.gz"), new SomeCopy().bytes());
         Launched checked = hardened("backup", "check", "backup.tar.gz");

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * scripts that prove it, and the sink.
  */
 @Tag("integration")
+@Tag("exhaustive")
 final class SecretsStayTest {
 
     /** Where Proxmox VE keeps secrets, beside those of {@link LargeAccess}. */

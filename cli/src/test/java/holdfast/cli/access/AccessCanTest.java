@@ -66,6 +66,7 @@ final class AccessCanTest {
 
     @Test
     @Tag("integration")
+    @Tag("exhaustive")
     void oneMemberSpeaksForItsCluster() throws IOException {
         try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(3), AccessNodes.USER_CFG)) {
             cluster.node(2).fault(new Fault.HangInAuthentication());

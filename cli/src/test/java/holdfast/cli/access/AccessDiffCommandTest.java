@@ -133,6 +133,7 @@ final class AccessDiffCommandTest {
 
     @Test
     @Tag("integration")
+    @Tag("exhaustive")
     void whatIsNotKnownIsNeitherEqualNorExported() throws IOException {
         try (PracticeCluster fleet = AccessNodes.with(PracticeCluster.fleet(3, 1), AccessNodes.USER_CFG)) {
             Path list = adopt(fleet, "access.yml");

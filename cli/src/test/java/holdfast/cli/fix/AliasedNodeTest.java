@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** An inventory that has a second name for a machine: the machine is changed once, and is one member. */
 @Tag("integration")
+@Tag("exhaustive")
 final class AliasedNodeTest extends OwnState {
 
     private static final String SAME = "pve1-ip is pve1: the same machine by host key and machine-id";

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 /** A fix holds a tunnel for each node, and needs another one before the node's timer runs out. */
 @Timeout(300)
 @Tag("integration")
+@Tag("exhaustive")
 final class BehindJumpHostTest extends OwnState {
 
     /** The canary, ten for the tunnels that any jump host is asked for, and two who wait. */

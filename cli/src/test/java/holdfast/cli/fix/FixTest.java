@@ -107,6 +107,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void fail2banIsSetUpOnAClusterOfTwoWithoutIgnoringQuorum() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             cluster.nodes()
@@ -132,6 +133,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void keyInSharedAndLocalFilesIsRemovedEverywhere() throws IOException {
         String key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIIkS9m7vS1z6XH2pJr8WQeF2mMpf3QyqTGSeGZ7bkJ0";
         String kept = key + "1 anna@desk\n";
@@ -204,6 +206,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void theMemberThatChangesTheClusterMayHaveBeenChangedItself() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.nodes()
@@ -446,6 +449,7 @@ final class FixTest extends OwnState {
 
     /** No fix takes a node or a daemon of Ceph down: one that asked Ceph would cost time, and be refused where a disk is away. */
     @Test
+    @Tag("exhaustive")
     void cephHasNoSayInAFix() throws IOException {
         try (PracticeCluster cluster =
                 PracticeCluster.start(3).withDemoFaults().ceph().stopCeph("osd.4")) {
@@ -561,6 +565,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aNodeThatIsCutOffPutsItselfBackAndIsReadBack() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             // From the reload on every connection breaks, until the node's own timer has done its work.
@@ -575,6 +580,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void whatFailsAfterTheTimerIsNotTheReason() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             // The answer of the first check comes when all is back, and so finds the old fault.
@@ -591,6 +597,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aNodeThatDiesPutsItselfBackAndAPersonIsCalled() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.fleet(1, 1)) {
             cluster.nodes().forEach(node -> node.file("/etc/ssh/sshd_config", "PermitRootLogin yes\nUsePAM yes\n"));

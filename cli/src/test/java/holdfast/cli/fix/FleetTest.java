@@ -103,6 +103,7 @@ final class FleetTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void fiftyNodesOfWhichFiveAreFaultyStopWhereItIsSaidAndGoOn() throws IOException, JournalException {
         int[] sizes = new int[30];
         for (int i = 0; i < sizes.length; i++) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The health check before and after a guarded change. */
 @Tag("integration")
+@Tag("exhaustive")
 final class HealthCheckTest extends OwnState {
 
     private static final String TIMED_OUT = "ssh: connect to host 192.0.2.12 port 22: Connection timed out\n";

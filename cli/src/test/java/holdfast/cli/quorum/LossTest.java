@@ -112,6 +112,7 @@ final class LossTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aMemberThatDoesNotAnswerIsLookedUpInCephsOwnList() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).ceph().stopCeph("osd.4")) {
             cluster.node(2).hangClusterFiles();
@@ -282,6 +283,7 @@ final class LossTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void guestsOfAMemberThatDoesNotAnswerAreNotGuessed() throws IOException {
         try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
             cluster.node(2).hangClusterFiles();

@@ -142,6 +142,7 @@ final class QuorumCommandTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void hungEtcPveIsReportedAndItsNodeMayBeTakenOut() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             PracticeNode hung = cluster.node(3).hangClusterFiles();
@@ -159,6 +160,7 @@ final class QuorumCommandTest {
 
     /** Root's keys lie in /etc/pve: corosync goes on counting the member, and the next loss stops every write. */
     @Test
+    @Tag("exhaustive")
     void aMemberWhereRootsLoginHangsIsNotTakenForHealthy() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.node(3).hangClusterFiles();
@@ -200,6 +202,7 @@ final class QuorumCommandTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void tooFewAnswersAreNoAnswer() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.node(2).fault(new Fault.RefuseLogins());
@@ -230,6 +233,7 @@ final class QuorumCommandTest {
 
     /** Whoever was woken up gets the reason, in plain words, and the next command. */
     @Test
+    @Tag("exhaustive")
     void whereEveryLoginHangsNothingIsGuessed() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.nodes().forEach(PracticeNode::hangClusterFiles);
@@ -267,6 +271,7 @@ final class QuorumCommandTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void whereAllThatStayHaveAnsweredNobodyElseDecides() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2).device("ffsplit")) {
             cluster.node(2).fault(new Fault.HangInAuthentication());
@@ -364,6 +369,7 @@ final class QuorumCommandTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aNameThatOnlyASilentClusterKnowsIsWaitedFor() throws Exception {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.nodes().forEach(node -> node.fault(new Fault.CutOff()));

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A scan asks no more at a time of what the members of a cluster share than that bears. */
 @Tag("integration")
+@Tag("exhaustive")
 final class LargeClusterTest extends OwnState {
 
     private static Invocation scan(PracticeCluster cluster, String check) {

@@ -13,6 +13,7 @@ import tools.jackson.databind.JsonNode;
 
 /** A cluster is judged as soon as it looks whole; who comes later counts all the same. */
 @Tag("integration")
+@Tag("exhaustive")
 final class LateMemberTest extends OwnState {
 
     @Test

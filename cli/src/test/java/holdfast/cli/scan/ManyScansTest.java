@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Scan after scan in one process takes no more of it; {@code bench/storm} lets there be 200. */
 @Tag("integration")
+@Tag("exhaustive")
 final class ManyScansTest extends OwnState {
 
     private static final int SCANS = Integer.getInteger("storm.scans", 20);

@@ -275,6 +275,7 @@ final class ScanTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aSlowNodeIsWaitedFor() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1).fault(new Fault.Slow(Duration.ofSeconds(2)));

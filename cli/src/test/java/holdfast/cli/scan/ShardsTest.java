@@ -17,11 +17,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A fleet that several scan together; {@code bench/shards} does the same with thousands of nodes and PostgreSQL. */
+@Tag("integration")
 final class ShardsTest extends OwnState {
 
     private static final String CHECKS = "sshd.root-login,cluster.quorum,cluster.config";

@@ -35,6 +35,7 @@ import tools.jackson.databind.JsonNode;
  * {@code bench/storm} does the same with 500 nodes and other seeds.
  */
 @Tag("integration")
+@Tag("exhaustive")
 final class StormTest extends OwnState {
 
     private static final int NODES = Integer.getInteger("storm.nodes", 40);

@@ -21,9 +21,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Embedded members share users, tokens and rights, and keep them, with the programs of nodes of their own. */
+@Tag("exhaustive")
 final class PracticeAccessTest {
 
     @SuppressWarnings("NullAway.Init")

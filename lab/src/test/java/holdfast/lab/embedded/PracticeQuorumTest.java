@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the embedded members say of their quorum is what genuine ones were recorded to say in the same state. */
+@Tag("exhaustive")
 final class PracticeQuorumTest {
 
     private static final String KEYS = "corosync-cmapctl totem. nodelist. quorum. runtime.votequorum.";
