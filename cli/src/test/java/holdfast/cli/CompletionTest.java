@@ -172,6 +172,7 @@ final class CompletionTest {
 
     @Test
     @Tag("shells")
+    @Tag("exhaustive")
     void zsh() throws IOException, InterruptedException {
         for (List<String> one : KEYS) {
             typed(
@@ -185,6 +186,7 @@ final class CompletionTest {
 
     @Test
     @Tag("shells")
+    @Tag("exhaustive")
     void fish() throws IOException, InterruptedException {
         for (List<String> one : KEYS) {
             List<String> command = new ArrayList<>(List.of(

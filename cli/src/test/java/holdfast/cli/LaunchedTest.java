@@ -45,6 +45,7 @@ final class LaunchedTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void whatARunPrintsToUndoItWorksFromAnyDirectory() throws IOException, InterruptedException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             lay(cluster);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Fixes of users, tokens and rights, on members that share them and keep them as pveum does. */
 @Tag("integration")
+@Tag("exhaustive")
 final class AccessFixTest extends OwnState {
 
     private static List<String> lines(PracticeCluster cluster, String like) throws IOException {

@@ -323,6 +323,7 @@ class FixRealTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aMemberThatIsNotAskedStopsTheFirewallOfAll() {
         Plan plan = fix.plan("", "firewall.enabled", node(1), node(2));
         refused(plan, NodeState.of(node(1)), node(1), "pve3", "cannot prove that access holds");

@@ -84,6 +84,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void fail2banIsSetUpOnAllMembersAndAdviceNamesEveryFile() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             String jail = "/etc/fail2ban/jail.d/zz-holdfast.local";
@@ -121,6 +122,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void renewalTimerStaysEnabledWhenNoCertificateWasOrdered() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1)
@@ -159,6 +161,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void whatWasAppliedIsUndoneToTheLastByte() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             Map<String, String> before = configuration(cluster.node(1));
@@ -173,6 +176,7 @@ final class FixTest extends OwnState {
 
     @ParameterizedTest
     @ValueSource(strings = {"inactive", "failed"})
+    @Tag("exhaustive")
     void aStoppedServiceIsStarted(String state) throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1)
@@ -187,6 +191,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aChangeOfTheClusterIsMadeOnceAndProvedOnEveryMember() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.nodes().forEach(node -> node.file("/etc/pve/firewall/cluster.fw", switchedOff()));
@@ -293,6 +298,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void theReportTellsEveryChangeByItsSchema() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             JsonNode planned = report(dry(cluster, all(servers(), "--format", "json")));
@@ -395,6 +401,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aMemberThatTheClusterCannotSpareIsNotTouched() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             PracticeNode node = cluster.node(1);
@@ -427,6 +434,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void memberIsNotChangedWhileAnotherIsShuttingDown() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.systemState(cluster.node(3), "stopping");
@@ -439,6 +447,7 @@ final class FixTest extends OwnState {
 
     /** Neither of two can be spared, and sshd that reads its files anew takes none away. */
     @Test
+    @Tag("exhaustive")
     void aReloadNeedsNoVoteToSpare() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2).withDemoFaults()) {
             Invocation run = fix(cluster, "--checks", "sshd.*");
@@ -508,6 +517,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aNewLoginThatFailsIsNotOutvotedByTheOpenSession() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             cluster.node(1).fault(new Fault.While(ROOT_LOGIN, new Fault.RefuseLogins()));
@@ -520,6 +530,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void theFirewallThatTwoReloadsHaveEndedRunsAgain() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             PracticeNode node = cluster.node(1);
@@ -534,6 +545,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aMemberThatTheOthersCannotReachAnyMoreIsPutBack() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.12.while", ROOT_LOGIN);
@@ -548,6 +560,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aServiceThatDoesNotStartIsStoppedAgain() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1)

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code holdfast fix} on fleets of embedded nodes: who is changed when, who is left alone, and how it goes on. */
 @Tag("integration")
+@Tag("exhaustive")
 final class FleetTest extends OwnState {
 
     private static final String[] STOPPED = {"--checks", "pveproxy.listening"};
@@ -103,7 +104,6 @@ final class FleetTest extends OwnState {
     }
 
     @Test
-    @Tag("exhaustive")
     void fiftyNodesOfWhichFiveAreFaultyStopWhereItIsSaidAndGoOn() throws IOException, JournalException {
         int[] sizes = new int[30];
         for (int i = 0; i < sizes.length; i++) {

@@ -323,10 +323,21 @@ final class UndoTest extends OwnState {
     }
 
     @Test
-    void whatWasMendedIsTakenBack() throws InterruptedException, ExecutionException {
+    @Tag("exhaustive")
+    void everyCaseIsUndone() throws InterruptedException, ExecutionException {
+        assertUndone(Case.values());
+    }
+
+    /** {@link EveryFixRealTest} covers all other fixes, but containers have no boot loader. */
+    @Test
+    void kernelFixesAreUndone() throws InterruptedException, ExecutionException {
+        assertUndone(Case.KERNEL_THAT_GRUB_DOES_NOT_KNOW, Case.KERNEL_ON_NO_BOOT_PARTITION);
+    }
+
+    private void assertUndone(Case... cases) throws InterruptedException, ExecutionException {
         // Most of the time goes by in waiting for what takes effect.
         try (ExecutorService threads = Executors.newFixedThreadPool(6)) {
-            List<Future<List<String>>> all = Stream.of(Case.values())
+            List<Future<List<String>>> all = Stream.of(cases)
                     .map(one -> threads.submit(() -> troubles(one)))
                     .toList();
             List<String> troubles = new ArrayList<>();
@@ -338,6 +349,7 @@ final class UndoTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void whatIsUndoneAlreadyTakesNothingFromALaterRun() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             PracticeNode node = cluster.node(1);

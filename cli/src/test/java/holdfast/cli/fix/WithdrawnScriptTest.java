@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that received the backup script which opens the live database. */
 @Tag("integration")
+@Tag("exhaustive")
 final class WithdrawnScriptTest extends OwnState {
 
     static final String PATH = "/etc/holdfast/backup.sh";

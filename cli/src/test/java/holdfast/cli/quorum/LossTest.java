@@ -21,6 +21,7 @@ import tools.jackson.databind.JsonNode;
 
 /** {@code holdfast quorum --without}, beside the votes: whether Ceph and the guests can go on, on embedded clusters. */
 @Tag("integration")
+@Tag("exhaustive")
 final class LossTest {
 
     private static Invocation quorum(PracticeCluster cluster, String... more) {
@@ -112,7 +113,6 @@ final class LossTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void aMemberThatDoesNotAnswerIsLookedUpInCephsOwnList() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).ceph().stopCeph("osd.4")) {
             cluster.node(2).hangClusterFiles();
@@ -283,7 +283,6 @@ final class LossTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void guestsOfAMemberThatDoesNotAnswerAreNotGuessed() throws IOException {
         try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
             cluster.node(2).hangClusterFiles();

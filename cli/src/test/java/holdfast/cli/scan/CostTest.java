@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * counted when it was set; who raises one says in his commit what for.
  */
 @Tag("integration")
+@Tag("exhaustive")
 final class CostTest {
 
     /** The most that do not take turns at their backup server. */

@@ -89,6 +89,7 @@ class RealNodesTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void knownFaultsAreFoundAndNothingElse() {
         node(1).allowPasswordLogin();
         node(1).allowRootPasswordFrom("198.51.100.0/24");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code scan --discover}: the inventory against what embedded clusters say of their members. */
 @Tag("integration")
+@Tag("exhaustive")
 final class ScanDiscoverTest {
 
     @TempDir

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** One thing at a time that a node, or its cluster, would not survive; each is found where it is, and nothing else. */
 @Tag("integration")
+@Tag("exhaustive")
 final class SurvivalScanTest {
 
     private static final String CHECKS = "host.boots,storage.redundancy,cluster.versions,cluster.member-login";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Timers of a real systemd that start the real program, hardened and as a user that exists only while it runs. */
 @Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("exhaustive")
 final class ScheduleRealTest {
 
     private static final String PROGRAM = "/opt/holdfast/holdfast";
@@ -187,7 +188,6 @@ final class ScheduleRealTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void aFailedInstallationLeavesNothingHalfDone() {
         node.writeFile(
                 "/etc/systemd/system/holdfast-broken.timer.d/odd.conf", "[Timer]\nOnCalendar=\nOnCalendar=nonsense\n");
@@ -201,7 +201,6 @@ final class ScheduleRealTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void whatTheServicesUserCannotReadIsToldBeforeAnythingIsWritten() {
         node.sh("mkdir -p /root/closed && chmod 700 /root/closed && cp /etc/holdfast/fleet.yml /root/closed/");
         Ran installed = holdfast("schedule install --name closed -- -i /root/closed/fleet.yml --private-key /root/key");
@@ -214,7 +213,6 @@ final class ScheduleRealTest {
     }
 
     @Test
-    @Tag("exhaustive")
     void aNamedUserComparesWithTheApprovedRunOfAHistoryOfItsOwn() {
         node.sh("useradd --system --home-dir /var/lib/watcher --create-home watcher;"
                 + " install -d -o watcher -m 700 /var/lib/watcher/state;"

@@ -389,6 +389,7 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
+    @Tag("exhaustive")
     void aDrillTimesEveryMemberAndLeavesNothing() {
         // pveum rewrites the file in its own format.
         first().sh("pveum user modify root@pam --comment drill");

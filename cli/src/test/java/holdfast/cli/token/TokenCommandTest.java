@@ -44,6 +44,7 @@ import tools.jackson.databind.JsonNode;
 
 /** {@code holdfast token} against embedded clusters, over real SSH: what each verb does, and what it refuses. */
 @Tag("integration")
+@Tag("exhaustive")
 final class TokenCommandTest extends OwnState {
 
     private static final String ID = "olga.operator@pve!deploy";
