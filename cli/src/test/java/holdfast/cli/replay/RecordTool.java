@@ -48,8 +48,9 @@ final class RecordTool {
     private static void recordLab(Release release, String healthy, String faulty, Path directory) throws IOException {
         try (RealCluster cluster = RealCluster.start(3, release)) {
             cluster.harden();
-            // Recordings are replayed with the default policy, which approves no second administrator.
-            cluster.node("pve1").sh("pveum acl delete / --roles Administrator --users " + HealthyAccess.ADMINISTRATOR);
+            // Recordings are replayed with the default policy, which approves none of these accounts.
+            cluster.node("pve1").sh("pveum user delete " + HealthyAccess.ADMINISTRATOR);
+            cluster.onEveryNode(node -> node.sh("userdel carl && userdel noisy"));
             Path inventory = Files.writeString(directory.resolve("lab.yml"), cluster.inventory("ops"));
             Path config = Files.writeString(
                     directory.resolve("ssh_config"),
