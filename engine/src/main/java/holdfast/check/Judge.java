@@ -6,6 +6,8 @@ import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Has checks judge what was read, for a scan and for the proof of a fix. What cannot be read or judged is unknown: an
@@ -30,7 +32,8 @@ public final class Judge {
     /** @param probe the check's own for this policy: to make one for each node of a fleet takes longer than to judge */
     public static <F> Verdict node(Check.OfNode<F> check, Probe<F> probe, Source source, Policy policy) {
         return switch (probe.read(source)) {
-            case Reading.Known<F>(var facts) -> guarded(() -> check.judge(facts, policy));
+            case Reading.Known<F>(var facts) ->
+                guarded(() -> earned(check.judge(facts, policy), () -> probe.unrecognized(source)));
             case Reading.Unknown<F>(var why) -> new Verdict.Unknown(why);
         };
     }
@@ -43,7 +46,7 @@ public final class Judge {
         };
     }
 
-    /** The verdict that verifies a fix. */
+    /** The verdict that verifies a fix. Unrecognized input is left to the next scan: a rollback would restore a proven failure. */
     public static <F> Verdict fixed(Check.OfNode<F> check, Source source, Policy policy) {
         return switch (check.probe(policy).read(source)) {
             case Reading.Known<F>(var facts) -> guarded(() -> check.judgeFixed(facts, policy));
@@ -51,20 +54,43 @@ public final class Judge {
         };
     }
 
-    /** @param policy what is right for the cluster */
-    public static <F> Verdict cluster(Check.OfCluster<F> check, List<Read> nodes, Policy policy) {
-        return cluster(check, check::probe, nodes, policy);
+    /** The verdict that verifies a fix of a cluster, as {@link #fixed} does for a node. */
+    public static <F> Verdict fixed(Check.OfCluster<F> check, List<Read> nodes, Policy policy) {
+        return guarded(() -> check.judge(members(check::probe, nodes), policy));
     }
 
     /** @param probes the check's own for each member's policy */
     public static <F> Verdict cluster(
             Check.OfCluster<F> check, Function<Policy, Probe<F>> probes, List<Read> nodes, Policy policy) {
-        List<Member<F>> members = nodes.stream()
+        return guarded(() -> earned(
+                check.judge(members(probes, nodes), policy),
+                () -> nodes.stream()
+                        .flatMap(node -> node.source() instanceof Reading.Known<Source>(var source)
+                                ? probes.apply(node.policy())
+                                        .unrecognized(source)
+                                        .map(line -> node.name() + ": " + line)
+                                : Stream.empty())));
+    }
+
+    private static <F> List<Member<F>> members(Function<Policy, Probe<F>> probes, List<Read> nodes) {
+        return nodes.stream()
                 .map(node -> new Member<>(
                         node.name(),
                         node.source().then(source -> probes.apply(node.policy()).read(source))))
                 .toList();
-        return guarded(() -> check.judge(members, policy));
+    }
+
+    /** Unrecognized input turns a pass or a skip into unknown, and is the evidence of an unknown. */
+    private static Verdict earned(Verdict verdict, Supplier<Stream<String>> unrecognized) {
+        List<String> lines = unrecognized.get().distinct().toList();
+        if (lines.isEmpty()) {
+            return verdict;
+        }
+        return switch (verdict) {
+            case Verdict.Fail fail -> fail;
+            case Verdict.Unknown unknown -> unknown.evidence().isEmpty() ? unknown.evidence(lines) : unknown;
+            default -> Verdict.unrecognized(lines);
+        };
     }
 
     private interface Judgement {

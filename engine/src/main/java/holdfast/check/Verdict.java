@@ -3,6 +3,7 @@ package holdfast.check;
 import com.google.errorprone.annotations.FormatMethod;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
+import holdfast.text.Clean;
 import holdfast.text.VolatileText;
 import java.util.List;
 import java.util.Optional;
@@ -154,8 +155,20 @@ public sealed interface Verdict {
         }
     }
 
-    /** The node could not be read well enough to say. It counts as neither a pass nor a fail. */
-    record Unknown(String because) implements Verdict {
+    /**
+     * The result could not be determined. It counts as neither a pass nor a failure.
+     *
+     * @param evidence the input that was not recognized, line by line
+     */
+    record Unknown(String because, List<String> evidence) implements Verdict {
+        public Unknown {
+            evidence = List.copyOf(evidence);
+        }
+
+        public Unknown(String because) {
+            this(because, List.of());
+        }
+
         @Override
         public String because() {
             return VolatileText.shown(because);
@@ -165,6 +178,16 @@ public sealed interface Verdict {
         public String comparisonText() {
             return VolatileText.comparisonText(because);
         }
+
+        public Unknown evidence(List<String> lines) {
+            return new Unknown(because, lines);
+        }
+    }
+
+    /** The result for input that was not recognized; {@code lines} is not empty. */
+    static Unknown unrecognized(List<String> lines) {
+        String more = lines.size() == 1 ? "" : " (and %d more)".formatted(lines.size() - 1);
+        return new Unknown("unrecognized input: " + Clean.line(lines.getFirst(), 200) + more, lines);
     }
 
     @FormatMethod

@@ -230,7 +230,7 @@ final class Proof {
                         node.policy()))
                 .toList();
         return trouble(
-                check, "the cluster", Judge.cluster(check, members, nodes.get(0).policy()));
+                check, "the cluster", Judge.fixed(check, members, nodes.get(0).policy()));
     }
 
     private static Optional<String> trouble(Check<?> check, String where, Verdict verdict) {
@@ -247,7 +247,7 @@ final class Proof {
                     var fix,
                     var whole) ->
                 Optional.of("%s still fails on %s: %s".formatted(check.id(), where, Clean.line(because, 500)));
-            case Verdict.Unknown(var because) ->
+            case Verdict.Unknown(var because, var evidence) ->
                 Optional.of("%s cannot be told on %s: %s".formatted(check.id(), where, Clean.line(because, 500)));
         };
     }

@@ -21,6 +21,20 @@ public sealed interface Probe<T> {
     /** The commands that have to run for it. */
     Stream<ProbeCommand> commands();
 
+    /** What the parsers of this probe and of its parts did not recognize; see {@link Partial}. */
+    default Stream<String> unrecognized(Source source) {
+        Stream<String> own = read(source) instanceof Reading.Known<T>(Partial partial)
+                ? partial.unrecognized().stream()
+                : Stream.empty();
+        return switch (this) {
+            case Both<?, ?, T> both ->
+                Stream.of(both.first().unrecognized(source), both.second().unrecognized(source), own)
+                        .flatMap(lines -> lines);
+            case Attempt<?> attempt -> attempt.probe().unrecognized(source);
+            default -> own;
+        };
+    }
+
     /** A command with a parser that sees its output whatever the exit status was. */
     record Command<T>(ProbeCommand command, Function<Output, Reading<T>> parse) implements Probe<T> {
         @Override

@@ -149,7 +149,7 @@ record Cases(List<OfCheck> checks, IdentityHashMap<Finding, Integer> numbers) {
                                 finding.message(),
                                 finding.expected(),
                                 finding.actual(),
-                                finding.failing() ? finding.evidence() : List.of(),
+                                finding.evidence(),
                                 finding.advice(),
                                 finding.snippet(),
                                 finding.fixable()),

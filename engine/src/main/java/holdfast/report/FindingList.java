@@ -259,9 +259,8 @@ final class FindingList {
                 !finding.expected().isEmpty() && (first || !finding.expected().equals(model.expected()));
         boolean actual =
                 !finding.actual().isEmpty() && (first || !finding.actual().equals(model.actual()));
-        boolean evidence = finding.failing()
-                && !finding.evidence().isEmpty()
-                && (first || !finding.evidence().equals(model.evidence()));
+        boolean evidence =
+                !finding.evidence().isEmpty() && (first || !finding.evidence().equals(model.evidence()));
         boolean fix = !finding.advice().isEmpty()
                 && (first
                         || !finding.advice().equals(model.advice())

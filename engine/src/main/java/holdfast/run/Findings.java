@@ -56,7 +56,13 @@ final class Findings {
         return switch (verdict) {
             case Verdict.Pass pass -> plain(said, Finding.Status.PASS);
             case Verdict.NotApplicable skipped -> plain(said, Finding.Status.SKIP);
-            case Verdict.Unknown unknown -> plain(said, Finding.Status.UNKNOWN);
+            case Verdict.Unknown unknown ->
+                waiver(check.id(), meant, policy)
+                        // A waiver accepts a result; it does not hide an unreachable node.
+                        .filter(waiver ->
+                                !waiver.expiredOn(today()) && judged.stream().allMatch(Visited::wasRead))
+                        .map(waiver -> waivedUnknown(said, waiver))
+                        .orElseGet(() -> plain(said, Finding.Status.UNKNOWN));
             case Verdict.Fail fail -> {
                 Finding made = failure(said, fail, waiver(check.id(), meant, policy));
                 yield isForFix ? made : interner.intern(made);
@@ -78,10 +84,7 @@ final class Findings {
                 message(said),
                 interner.intern(Clean.line(fail.expected(), 400)),
                 Clean.line(fail.actual(), 400),
-                fail.evidence().stream()
-                        .limit(EVIDENCE)
-                        .map(line -> interner.intern(Clean.line(line, 400)))
-                        .toList(),
+                evidence(fail.evidence()),
                 fail.advice().stream().map(Clean::block).map(interner::intern).toList(),
                 Finding.RenderedFile.of(fail.snippets().stream()
                                 .map(file -> new Finding.RenderedFile(
@@ -94,27 +97,42 @@ final class Findings {
                 Finding.fingerprint(status, severity, fail.comparisonText()));
     }
 
+    private List<String> evidence(List<String> lines) {
+        return lines.stream()
+                .limit(EVIDENCE)
+                .map(line -> interner.intern(Clean.line(line, 400)))
+                .toList();
+    }
+
+    private Finding waivedUnknown(Said said, Waiver waiver) {
+        return withoutAdvice(said, Finding.Status.WAIVED, "unknown: " + message(said), Optional.of(waiver));
+    }
+
+    private Finding withoutAdvice(Said said, Finding.Status status, String message, Optional<Waiver> waiver) {
+        CheckInfo info = said.check().info();
+        return new Finding(
+                said.check().id(),
+                info.title(),
+                info.severity(),
+                status,
+                message,
+                "",
+                "",
+                said.verdict() instanceof Verdict.Unknown unknown ? evidence(unknown.evidence()) : List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                waiver,
+                false,
+                Finding.fingerprint(status, info.severity(), said.verdict().comparisonText()));
+    }
+
     private Finding plain(Said said, Finding.Status status) {
         Finding known = plain.get(said);
         if (known != null) {
             return known;
         }
-        CheckInfo info = said.check().info();
-        Finding made = new Finding(
-                said.check().id(),
-                info.title(),
-                info.severity(),
-                status,
-                message(said),
-                "",
-                "",
-                List.of(),
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                Finding.fingerprint(status, info.severity(), said.verdict().comparisonText()));
+        Finding made = withoutAdvice(said, status, message(said), Optional.empty());
         // What names a node is said once, and would only fill this.
         if (plain.size() >= REMEMBERED) {
             plain.clear();

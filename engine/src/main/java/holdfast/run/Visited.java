@@ -80,6 +80,10 @@ final class Visited {
         return assignment.target().name();
     }
 
+    boolean wasRead() {
+        return answers instanceof Reading.Known<SpooledAnswers>;
+    }
+
     /** Its answers, unpacked anew, with what is remembered of its cluster. */
     Reading<Source> source(Memory memory) {
         return answers.then(SpooledAnswers::readings)

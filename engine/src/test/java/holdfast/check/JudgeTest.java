@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.policy.Policies;
 import holdfast.policy.Policy;
 import holdfast.probe.Output;
+import holdfast.probe.Partial;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.testkit.FakeSource;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class JudgeTest {
@@ -45,5 +47,54 @@ final class JudgeTest {
     void anAnswerThatIsTooDeepIsUnknown() {
         assertThat(judged("abba")).isEqualTo(Verdict.pass("it ends"));
         assertThat(judged("ab".repeat(1_000_000))).isInstanceOf(Verdict.Unknown.class);
+    }
+
+    private record Lines(List<String> known, List<String> unrecognized) implements Partial {}
+
+    /** Reads its lines through an attempt and a combination, which must not hide unrecognized input. */
+    private static final class Healthy implements Check.OfNode<Reading<Lines>> {
+        @Override
+        public Probe<Reading<Lines>> probe(Policy policy) {
+            Probe<Lines> lines = Probe.command(
+                    "lines",
+                    "true",
+                    Duration.ofSeconds(1),
+                    output -> new Lines(
+                            output.lines()
+                                    .filter(line -> line.matches("up|down"))
+                                    .toList(),
+                            output.lines()
+                                    .filter(line -> !line.matches("up|down"))
+                                    .toList()));
+            return Probe.both(Probe.attempt(lines), new Probe.Now(), (read, now) -> read);
+        }
+
+        @Override
+        public Verdict judge(Reading<Lines> facts, Policy policy) {
+            return facts instanceof Reading.Known<Lines>(var lines)
+                            && lines.known().contains("down")
+                    ? Verdict.fail("down")
+                    : Verdict.pass("up");
+        }
+    }
+
+    private static Verdict lines(String output) {
+        return Judge.node(
+                new Healthy(),
+                new FakeSource().answers("lines", output),
+                Policies.builtIn().base());
+    }
+
+    @Test
+    void unrecognizedInputTurnsAPassIntoUnknownWithEvidence() {
+        assertThat(lines("up")).isEqualTo(Verdict.pass("up"));
+        assertThat(lines("up\nsideways\nodd"))
+                .isEqualTo(
+                        new Verdict.Unknown("unrecognized input: sideways (and 1 more)", List.of("sideways", "odd")));
+    }
+
+    @Test
+    void failureStaysDespiteUnrecognizedInput() {
+        assertThat(lines("down\nsideways")).isEqualTo(Verdict.fail("down"));
     }
 }

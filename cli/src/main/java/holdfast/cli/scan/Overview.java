@@ -240,6 +240,9 @@ final class Overview {
         wrapped("cannot tell  %s  on %s"
                 .formatted(Plural.list(checks, SENTENCES), topic.everywhere().names(NAMES)));
         wrapped(message);
+        List<String> evidence = same.get(0).finding().evidence();
+        // The message quotes the first line.
+        evidence.stream().skip(1).limit(SENTENCES).map(Clean::line).forEach(this::wrapped);
         out.println();
     }
 
