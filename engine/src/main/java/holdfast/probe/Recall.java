@@ -15,9 +15,10 @@ public sealed interface Recall {
     record Nothing() implements Recall {}
 
     /**
-     * It is dear: an answer of the same day (UTC) stands, and the command does not run.
+     * An expensive command, whose output is cached for the day (UTC). A script that calls {@code inputs} of {@code sections.pl} is
+     * started by every scan, and continues only if those files have changed.
      *
-     * @param lasts whether an answer is worth it; one of an outage is not
+     * @param lasts whether an output may be cached; that of an outage may not
      */
     record Daily(Predicate<String> lasts) implements Recall {
 
@@ -26,6 +27,9 @@ public sealed interface Recall {
          * (EX_TEMPFAIL), and is run again in its turn, without the number.
          */
         public static final int DEFERRED = 75;
+
+        /** The exit status of a script whose inputs are those of the cached output. */
+        public static final int UNCHANGED = 76;
     }
 
     /**

@@ -29,7 +29,8 @@ final class DeferredProbes {
     /** The answers to all commands, those that had to wait among them. */
     Readings collect(Node node, List<ProbeCommand> commands) throws NodeException {
         Readings first = node.collect(commands.stream()
-                .map(command -> mayWait(command) ? command.given(Integer.toString(ClusterLimit.FEW)) : command)
+                .map(command ->
+                        mayWait(command) ? command.given((command.before() + " " + ClusterLimit.FEW).strip()) : command)
                 .toList());
         List<ProbeCommand> deferred = commands.stream()
                 .filter(command -> mayWait(command)

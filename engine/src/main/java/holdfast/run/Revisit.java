@@ -17,6 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What a visit still has to ask, where the machine was visited before. What it said then came from the node, and is believed
@@ -29,6 +31,9 @@ final class Revisit {
 
     /** The words that a command finds in {@code before}. */
     private static final int WORDS = 4096;
+
+    /** The signature that {@code inputs} of {@code sections.pl} prints. */
+    private static final Pattern INPUTS = Pattern.compile("#: inputs\n(\\d{1,18})\n");
 
     /** The digests of commands: each node of a policy is asked the same. */
     private static final Map<String, String> QUESTIONS = new ConcurrentHashMap<>();
@@ -61,16 +66,28 @@ final class Revisit {
             switch (command.recall()) {
                 case Recall.Nothing nothing -> due.add(command);
                 case Recall.Daily daily -> {
-                    if (day(last.at()).equals(day(now))) {
-                        standing.put(command.name(), Reading.known(new Output(0, last.text(), "")));
-                        asOf.put(command.name(), last.at());
-                    } else {
+                    Matcher inputs = INPUTS.matcher(last.text());
+                    if (!day(last.at()).equals(day(now))) {
                         due.add(command);
+                    } else if (inputs.lookingAt()) {
+                        due.add(new ProbeCommand(
+                                command.name(),
+                                command.command(),
+                                command.limit(),
+                                daily,
+                                "inputs=" + inputs.group(1)));
+                    } else {
+                        reuse(command, last);
                     }
                 }
                 case Recall.Continued continued -> due.add(goingOn(command, continued, last));
             }
         }
+    }
+
+    private void reuse(ProbeCommand command, KeptAnswer last) {
+        standing.put(command.name(), Reading.known(new Output(0, last.text(), "")));
+        asOf.put(command.name(), last.at());
     }
 
     private static LocalDate day(Instant time) {
@@ -99,6 +116,15 @@ final class Revisit {
 
     /** All answers: the new ones, those that stand, and those that were gone on with. */
     Readings complete(Readings fresh) {
+        for (ProbeCommand command : due) {
+            KeptAnswer last = earlier.get(command.name());
+            if (last != null
+                    && command.before().startsWith("inputs=")
+                    && fresh.output(command) instanceof Reading.Known<Output>(var answer)
+                    && answer.exit() == Recall.Daily.UNCHANGED) {
+                reuse(command, last);
+            }
+        }
         Map<String, Reading<Output>> others = new HashMap<>(standing);
         for (ProbeCommand command : recalling) {
             KeptAnswer last = earlier.get(command.name());
@@ -142,6 +168,9 @@ final class Revisit {
                     && answer.stdout().indexOf(0) < 0
                     && lasts(command.recall(), answer.stdout())) {
                 kept.put(command.name(), new KeptAnswer(question(command), now, answer.stdout()));
+            } else if (command.recall() instanceof Recall.Daily && !standing.containsKey(command.name())) {
+                // Replaces an earlier output of the same day, which this one has shown to be out of date.
+                kept.put(command.name(), new KeptAnswer("", now, ""));
             }
         }
         return kept;

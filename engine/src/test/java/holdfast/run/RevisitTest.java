@@ -5,16 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.memory.KeptAnswer;
 import holdfast.probe.LoginUsed;
 import holdfast.probe.Output;
+import holdfast.probe.Perl;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.probe.Recall;
 import holdfast.session.Readings;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RevisitTest {
 
@@ -81,8 +86,12 @@ class RevisitTest {
         ProbeCommand dear =
                 new ProbeCommand("dear", "list", LIMIT, new Recall.Daily(answer -> !answer.contains("down")), "");
         Revisit first = new Revisit(List.of(dear), Map.of(), MORNING);
-        assertThat(first.kept(answered(first, said("it is down")))).isEmpty();
-        assertThat(first.kept(answered(first, said("it is up")))).containsOnlyKeys("dear");
+        Map<String, KeptAnswer> kept = new HashMap<>(first.kept(answered(first, said("it is up"))));
+        assertThat(new Revisit(List.of(dear), kept, EVENING).due()).isEmpty();
+
+        // As with --deep, which ignores the cache.
+        kept.putAll(first.kept(answered(first, said("it is down"))));
+        assertThat(new Revisit(List.of(dear), kept, EVENING).due()).containsExactly(dear);
     }
 
     @Test
@@ -94,10 +103,41 @@ class RevisitTest {
     @Test
     void aFailureAndALongAnswerAreAskedForAgain() {
         Revisit first = new Revisit(ALL, Map.of(), MORNING);
-        assertThat(first.kept(answered(first, new Output(1, "one", "")))).isEmpty();
-        assertThat(first.kept(answered(first, said("x".repeat(70_000))))).isEmpty();
-        assertThat(first.kept(answered(first, said("a\0b"))))
-                .as("PostgreSQL takes none")
-                .isEmpty();
+        // PostgreSQL cannot store a NUL.
+        for (Output output : List.of(new Output(1, "one", ""), said("x".repeat(70_000)), said("a\0b"))) {
+            Map<String, KeptAnswer> kept = first.kept(answered(first, output));
+            assertThat(kept.values()).extracting(KeptAnswer::text).containsOnly("");
+            assertThat(new Revisit(ALL, kept, EVENING).due()).isEqualTo(ALL);
+        }
+    }
+
+    @Test
+    void cachedOutputIsUsedUntilItsInputsChange(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("input"), "one");
+        String script = Perl.command("inputs(@ARGV); contents('file', @ARGV);", file.toString());
+        List<ProbeCommand> probe = List.of(new ProbeCommand("daily", script, LIMIT, Recall.DAILY, ""));
+        Revisit first = new Revisit(probe, Map.of(), MORNING);
+        Map<String, KeptAnswer> kept = first.kept(run(first));
+
+        Revisit unchanged = new Revisit(probe, kept, EVENING);
+        Readings cached = run(unchanged);
+        assertThat(cached.output(probe.getFirst()))
+                .isEqualTo(Reading.known(said(kept.get("daily").text())));
+        assertThat(unchanged.asOf()).containsExactly(Map.entry("daily", MORNING));
+        assertThat(unchanged.kept(cached)).isEmpty();
+
+        Files.writeString(file, "three");
+        Revisit changed = new Revisit(probe, kept, EVENING);
+        assertThat(changed.kept(run(changed)).get("daily").text()).contains("three");
+        assertThat(changed.asOf()).isEmpty();
+    }
+
+    private static Readings run(Revisit revisit) throws Exception {
+        ProbeCommand command = revisit.due().getFirst();
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", command.command());
+        builder.environment().put("before", command.before());
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return answered(revisit, new Output(process.waitFor(), output, ""));
     }
 }
