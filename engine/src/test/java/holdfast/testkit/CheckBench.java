@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
-import holdfast.check.Member;
+import holdfast.check.Judge;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policies;
@@ -243,6 +243,23 @@ public final class CheckBench {
         return this;
     }
 
+    /** Passes, but not after any {@link Mutation} of a part that is not declared as {@link IrrelevantInput}. */
+    public CheckBench detectsMutations() {
+        says(Verdict.Pass.class, "");
+        Mutator.assertDetected(List.of(check), members, policy);
+        return this;
+    }
+
+    /** The result is unknown, with this unrecognized input as evidence. */
+    public CheckBench doesNotRecognize(String input) {
+        assertThat(judged())
+                .isInstanceOfSatisfying(
+                        Verdict.Unknown.class,
+                        unknown -> assertThat(unknown.evidence())
+                                .anySatisfy(line -> assertThat(line).contains(input)));
+        return this;
+    }
+
     /** Cuts every output at every single position, in addition to what {@link #passes} does. */
     public CheckBench neverPassesUnread() {
         says(Verdict.Pass.class, "");
@@ -325,49 +342,36 @@ public final class CheckBench {
     }
 
     private Verdict verdict(List<FakeSource> sources) {
-        return replacing(sources, 0).apply(sources.get(0));
+        if (check instanceof Check.OfNode<?>) {
+            assertThat(sources).as("nodes on the bench").hasSize(1);
+        }
+        return evaluator(check, policy).apply(sources);
     }
 
-    /** The verdict as a function of one member's source. The other members are read only once. */
+    /** The verdict as a function of one member's source. The other members are parsed only once. */
     private Function<FakeSource, Verdict> replacing(List<FakeSource> sources, int member) {
-        return switch (check) {
-            case Check.OfNode<?> ofNode -> ofNode(ofNode, sources);
-            case Check.OfCluster<?> ofCluster -> ofCluster(ofCluster, sources, member);
-        };
-    }
-
-    private <F> Function<FakeSource, Verdict> ofNode(Check.OfNode<F> ofNode, List<FakeSource> sources) {
-        assertThat(sources).as("nodes on the bench").hasSize(1);
-        Probe<F> probe = ofNode.probe(policy);
-        return source -> switch (probe.read(source)) {
-            case Reading.Known<F>(var facts) -> guarded(() -> ofNode.judge(facts, policy));
-            case Reading.Unknown<F>(var why) -> new Verdict.Unknown(why);
-        };
-    }
-
-    private <F> Function<FakeSource, Verdict> ofCluster(
-            Check.OfCluster<F> ofCluster, List<FakeSource> sources, int member) {
-        Probe<F> probe = ofCluster.probe(policy);
-        List<Member<F>> read = new ArrayList<>();
-        for (int i = 0; i < sources.size(); i++) {
-            read.add(new Member<>("pve" + (i + 1), probe.read(sources.get(i))));
-        }
+        Function<List<FakeSource>, Verdict> evaluator = evaluator(check, policy);
+        List<FakeSource> all =
+                new ArrayList<>(sources.stream().map(FakeSource::cachingCopy).toList());
         return source -> {
-            read.set(member, new Member<>("pve" + (member + 1), probe.read(source)));
-            return guarded(() -> ofCluster.judge(read, policy));
+            all.set(member, source);
+            return evaluator.apply(all);
         };
     }
 
-    private interface Judgement {
-        Verdict verdict();
-    }
-
-    /** As the engine does it: what cannot be judged is unknown. */
-    private static Verdict guarded(Judgement judgement) {
-        try {
-            return judgement.verdict();
-        } catch (RuntimeException e) {
-            return Verdict.unknown("what was read could not be judged: %s", e);
-        }
+    /** Evaluates as a scan does. A check of a node gets the first source. */
+    static <F> Function<List<FakeSource>, Verdict> evaluator(Check<F> check, Policy policy) {
+        Probe<F> probe = check.probe(policy);
+        return sources -> switch (check) {
+            case Check.OfNode<F> ofNode -> Judge.node(ofNode, probe, sources.getFirst(), policy);
+            case Check.OfCluster<F> ofCluster ->
+                Judge.cluster(
+                        ofCluster,
+                        own -> probe,
+                        IntStream.range(0, sources.size())
+                                .mapToObj(i -> new Judge.Read("pve" + (i + 1), Reading.known(sources.get(i)), policy))
+                                .toList(),
+                        policy);
+        };
     }
 }

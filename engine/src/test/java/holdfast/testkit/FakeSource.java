@@ -29,6 +29,7 @@ public final class FakeSource implements Source {
     private LoginUsed login = new LoginUsed("ops", true);
     private Memory memory = Memory.NONE;
     private @Nullable IdentityHashMap<Probe<?>, Parsed> cache;
+    private final Map<Probe<?>, Reading<?>> combined = new IdentityHashMap<>();
 
     private record Parsed(Reading<Output> output, Reading<?> result) {}
 
@@ -90,8 +91,16 @@ public final class FakeSource implements Source {
     @Override
     @SuppressWarnings("unchecked") // A probe's entry holds that probe's result.
     public <T> Reading<T> once(Probe<T> probe, Supplier<Reading<T>> understand) {
-        if (cache == null || !(probe instanceof Probe.Command<T> command)) {
+        if (cache == null) {
             return understand.get();
+        }
+        if (!(probe instanceof Probe.Command<T> command)) {
+            Reading<?> known = combined.get(probe);
+            if (known == null) {
+                known = understand.get();
+                combined.put(probe, known);
+            }
+            return (Reading<T>) known;
         }
         Reading<Output> output = output(command.command());
         Parsed parsed = cache.get(probe);
