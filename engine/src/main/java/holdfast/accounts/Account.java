@@ -5,44 +5,36 @@ import java.util.List;
 /**
  * An account of a node.
  *
- * @param hasShell whether a login gives it a shell
- * @param isExpired whether nobody can use it any more, by whichever way
- * @param hasExpiredPassword whether its password has to be changed before anything else
- * @param samePassword accounts with the very same stored password
- * @param powers groups that it is in and that are as good as root
- * @param groups all groups that it is in; only of those that were asked about
- * @param expires its last day as {@code chage -E} takes it: in days since 1970, or -1
+ * @param shell its login shell; empty where that cannot be started or refuses logins
+ * @param isExpired whether the account has expired
+ * @param hasExpiredPassword whether its password has to be changed at the next login
+ * @param isSystem whether it has no shell, or a user id outside the range for regular users
+ * @param samePassword accounts with the same password hash
+ * @param powers its groups that are equivalent to root
+ * @param groups all its groups; only for accounts that were asked about by name
+ * @param expires its expiry date as {@code chage -E} takes it: in days since 1970, or -1
  */
 public record Account(
         String name,
         long uid,
-        boolean hasShell,
+        String shell,
         Password password,
         boolean isExpired,
         boolean hasExpiredPassword,
-        Sudo sudo,
+        boolean isSystem,
         List<String> samePassword,
         List<String> powers,
         List<String> groups,
         String expires) {
 
-    /** What opens it beside a key. */
     public enum Password {
         EMPTY,
         SET,
+        /** It starts with "!", which also blocks key logins where sshd does not use PAM. */
         LOCKED,
-        /** It is kept elsewhere, as in a directory. */
-        UNKNOWN
-    }
-
-    /** Whether sudo lets it do everything as root. */
-    public enum Sudo {
+        /** It starts with "*". */
         NONE,
-        /** Without a password. */
-        FREE,
-        /** With its own password. */
-        ASKED,
-        /** It was not answered in time. */
+        /** It is stored elsewhere, such as in a directory. */
         UNKNOWN
     }
 
@@ -54,5 +46,13 @@ public record Account(
 
     public boolean isRoot() {
         return uid == 0;
+    }
+
+    public boolean hasPassword() {
+        return password != Password.LOCKED && password != Password.NONE;
+    }
+
+    public boolean hasShell() {
+        return !shell.isEmpty();
     }
 }

@@ -1,13 +1,14 @@
 package holdfast.accounts;
 
 import holdfast.accounts.Account.Password;
-import holdfast.accounts.Account.Sudo;
+import holdfast.policy.Policy;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -15,75 +16,157 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The accounts that somebody could use: those with a shell, with root's number, in a group that is as good as root, or asked about.
+ * The accounts of a node, including system accounts.
  *
- * @param all in the order of their names
- * @param silent users that were asked about, and nobody answered in time
- * @param isWhole whether these are all: a directory of users may not list them, or be down
+ * @param all sorted by name
+ * @param silent named users whose lookup timed out
+ * @param isWhole whether the list is complete: a directory may not list its users, or be down
+ * @param pam PAM modules that may refuse a user; read only where the policy names break-glass users
+ * @param nologin the files that block all logins but root's; likewise
  */
-public record Accounts(List<Account> all, Set<String> silent, boolean isWhole) {
+public record Accounts(
+        List<Account> all,
+        Set<String> silent,
+        boolean isWhole,
+        List<PamModule> pam,
+        List<String> nologin,
+        SudoRules sudo) {
 
-    private static final String SCRIPT = ScriptFile.beside(Accounts.class, "accounts.pl");
+    private static final String SCRIPT =
+            ScriptFile.beside(Accounts.class, "pam.pl") + ScriptFile.beside(Accounts.class, "accounts.pl");
 
-    private static final int FIELDS = 11;
+    /**
+     * @param service {@code sshd} or {@code sudo}
+     * @param checksPassword whether it is used only where a password is entered
+     */
+    public record PamModule(String service, boolean checksPassword, String name) {}
 
     public Accounts {
         all = List.copyOf(all);
         silent = Set.copyOf(silent);
+        pam = List.copyOf(pam);
+        nologin = List.copyOf(nologin);
     }
 
-    /** @param users looked up one by one, since a directory of users need not list them */
-    public static Probe<Accounts> probe(List<String> users) {
-        return Probe.any(
-                "accounts",
-                Perl.command(SCRIPT, users.toArray(String[]::new)),
-                Duration.ofSeconds(25),
-                output -> output.ok()
-                        ? parse(Sections.parse(output.stdout()).finished())
-                        : Reading.unknown("the accounts cannot be told: %s", output.complaint()));
+    public static Probe<Accounts> probe(Policy policy) {
+        List<String> users = policy.sshd().breakGlass();
+        return Probe.both(
+                Probe.command(
+                        "accounts",
+                        Perl.command(SCRIPT, users.toArray(String[]::new)),
+                        Duration.ofSeconds(25),
+                        output -> Sections.parse(output.stdout()).finished()),
+                SudoRules.probe(users, policy.host().acceptedSudoCommands()),
+                (sections, sudo) -> parse(sections, sudo, !users.isEmpty()));
     }
 
-    private static Reading<Accounts> parse(Sections sections) {
+    private static Accounts parse(Sections sections, SudoRules sudo, boolean withLogins) {
         Sections.Section lines = sections.section("accounts")
-                .orElseThrow(() -> new IllegalArgumentException("the node does not tell its accounts"));
-        return sections.text("silent")
-                .then(silent -> Reading.known(new Accounts(
-                        lines.text().lines().map(Accounts::account).toList(), Set.copyOf(words(silent)), lines.ok())));
+                .orElseThrow(() -> new IllegalArgumentException("the list of accounts is missing"));
+        List<Account> all = lines.text().lines().map(Accounts::account).toList();
+        Set<String> silent = Set.copyOf(words(text(sections, "silent")));
+        Set<String> names = new HashSet<>(silent);
+        all.forEach(account -> names.add(account.name()));
+        return new Accounts(
+                all,
+                silent,
+                lines.ok()
+                        && all.stream().anyMatch(Account::isRoot)
+                        && sudo.rules().stream().allMatch(rule -> names.contains(rule.user())),
+                withLogins ? text(sections, "pam").lines().map(Accounts::module).toList() : List.of(),
+                withLogins ? words(text(sections, "nologin")) : List.of(),
+                sudo);
+    }
+
+    private static String text(Sections sections, String name) {
+        return switch (sections.text(name)) {
+            case Reading.Known<String>(var text) -> text;
+            case Reading.Unknown<String>(var why) -> throw new IllegalArgumentException(why);
+        };
     }
 
     private static Account account(String line) {
-        String[] field = line.split("\t", -1);
-        if (field.length != FIELDS) {
-            throw new IllegalArgumentException(
-                    "an account is told by %d words instead of %d".formatted(field.length, FIELDS));
-        }
+        String[] field = fields(line, 11);
         return new Account(
                 field[0],
                 Long.parseLong(field[1]),
-                field[2].equals("1"),
+                field[2],
                 Password.valueOf(field[3].toUpperCase(Locale.ROOT)),
-                field[4].equals("1"),
-                field[5].equals("1"),
-                Sudo.valueOf(field[6].toUpperCase(Locale.ROOT)),
+                flag(field[4]),
+                flag(field[5]),
+                flag(field[6]),
                 words(field[7]),
                 words(field[8]),
                 words(field[9]),
                 field[10]);
     }
 
-    private static List<String> words(String text) {
+    private static PamModule module(String line) {
+        if (!line.matches("(sshd|sudo) (auth|account|session) \\S+")) {
+            throw new IllegalArgumentException("not a PAM module: " + line);
+        }
+        String[] word = line.split(" ");
+        return new PamModule(word[0], word[1].equals("auth"), word[2]);
+    }
+
+    private static boolean flag(String text) {
+        if (!text.matches("[01]")) {
+            throw new IllegalArgumentException("not 0 or 1: " + text);
+        }
+        return text.equals("1");
+    }
+
+    static String[] fields(String line, int count) {
+        String[] fields = line.split("\t", -1);
+        if (fields.length != count) {
+            throw new IllegalArgumentException("%d fields instead of %d: %s".formatted(fields.length, count, line));
+        }
+        return fields;
+    }
+
+    static List<String> words(String text) {
         return Stream.of(text.split(" "))
                 .filter(word -> !word.isEmpty())
                 .distinct()
                 .toList();
     }
 
-    /** An account by its name; unknown where nobody answered, empty where there is none. */
+    /** An account by its name; unknown where the lookup timed out, empty where there is none. */
     public Reading<Optional<Account>> named(String user) {
         return silent.contains(user)
-                ? Reading.unknown("the system's users could not be asked about %s", user)
+                ? Reading.unknown("the lookup of the user %s timed out", user)
                 : Reading.known(all.stream()
                         .filter(account -> account.name().equals(user))
                         .findFirst());
+    }
+
+    /** The names of the accounts that can become root, directly or by way of another account. */
+    public Set<String> privileged() {
+        Set<String> found = new HashSet<>(Set.of("root"));
+        all.stream()
+                .filter(account -> account.isRoot() || !account.powers().isEmpty())
+                .forEach(account -> found.add(account.name()));
+        for (int before = 0; before < found.size(); ) {
+            before = found.size();
+            sudo.rules().stream().filter(rule -> leadsTo(rule, found)).forEach(rule -> found.add(rule.user()));
+        }
+        return found;
+    }
+
+    /** Whether a rule gives control of one of these accounts, other than the user's own. */
+    public static boolean leadsTo(SudoRules.Rule rule, Set<String> accounts) {
+        return rule.givesControl()
+                && accounts.stream()
+                        .filter(name -> !name.equals(rule.user()))
+                        .anyMatch(name -> rule.targets().contains(name)
+                                || (rule.targets().contains("*") && !name.equals("root")));
+    }
+
+    /** The names of the accounts whose sudo rules are not known. */
+    public List<String> withUnknownRules() {
+        return all.stream()
+                .filter(account -> !sudo.isKnown(account))
+                .map(Account::name)
+                .toList();
     }
 }

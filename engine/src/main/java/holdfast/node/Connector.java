@@ -1,5 +1,6 @@
 package holdfast.node;
 
+import holdfast.probe.LoginTest;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -20,6 +21,17 @@ public interface Connector extends AutoCloseable {
      */
     default Connection openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
         return open(target, progress);
+    }
+
+    /** A login with exactly one key, and no password. */
+    interface KeyLogin {
+        /** The connection; empty if the server refuses the login. It does not wait, as {@link #openUrgently}. */
+        Optional<Connection> open() throws NodeException;
+    }
+
+    /** The login that a test needs; empty if this machine holds none of its keys. Nothing is contacted. */
+    default Optional<KeyLogin> keyLogin(Target target, LoginTest test) throws NodeException {
+        return Optional.empty();
     }
 
     /** Reaches the same nodes without logging in; empty where this connector cannot. */

@@ -116,9 +116,13 @@ public record Policy(
         }
     }
 
-    /** @param rootUsers Linux users that may become root, beside root and those of the break glass */
-    public record Host(List<String> rootUsers) {
+    /**
+     * @param rootUsers Linux users that may become root, in addition to root and the break-glass users
+     * @param acceptedSudoCommands sudo commands that do not count as root access
+     */
+    public record Host(List<String> rootUsers, List<String> acceptedSudoCommands) {
         public Host {
+            acceptedSudoCommands = List.copyOf(acceptedSudoCommands);
             rootUsers = List.copyOf(rootUsers);
         }
     }

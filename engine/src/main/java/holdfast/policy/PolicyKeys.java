@@ -151,6 +151,10 @@ public final class PolicyKeys {
                 "a public key of age (age1…), or the fingerprint of one of gpg",
                 "public keys of age (age1…), or fingerprints of keys of gpg",
                 "^(age1[a-z0-9]{20,200}|[0-9A-F]{40})$"),
+        SUDO_COMMAND(
+                "a command with its full path, such as /usr/sbin/smartctl -a /dev/*",
+                "commands with their full paths",
+                "^(/|\\^|sudoedit )[^\\x00-\\x1f]{1,500}$"),
         LINE("a text on one line", "texts on one line each", "^[^\\n\\r]{1,500}$"),
         DAY("a day such as 2026-12-31", "days such as 2026-12-31", "^[0-9]{4}-[0-9]{2}-[0-9]{2}$");
 
@@ -181,7 +185,7 @@ public final class PolicyKeys {
                 case LINE -> !text.isBlank() && text.length() <= 500 && text.equals(Clean.line(text));
                 case BACKUP_TARGET -> text.isEmpty() || BackupTarget.parse(text).isPresent();
                 case RECIPIENT -> Recipient.parse(text).isPresent();
-                case NAME, POOL, CLUSTER, FINGERPRINT, GUEST, BACKUP_KEY -> text.matches(pattern);
+                case NAME, POOL, CLUSTER, FINGERPRINT, GUEST, BACKUP_KEY, SUDO_COMMAND -> text.matches(pattern);
             };
             if (right) {
                 return Optional.empty();
@@ -441,6 +445,11 @@ public final class PolicyKeys {
                     new Type.ListOf(Item.USER),
                     p -> p.host().rootUsers(),
                     "Linux users that may become root, beside root, those of sshd.break_glass, and the user that holdfast logs in as."),
+            new Key(
+                    "host.accepted_sudo_commands",
+                    new Type.ListOf(Item.SUDO_COMMAND),
+                    p -> p.host().acceptedSudoCommands(),
+                    "Commands that any account may run with sudo without counting as root, written as sudo -l prints them. A program without arguments accepts every rule for that program."),
             new Key(
                     "logging.max_failed_logins",
                     new Type.Whole(1, 1_000_000),

@@ -375,7 +375,7 @@ final class PolicyReader {
                         flag(s, "certificates.require_trusted"),
                         texts(s, "certificates.names"),
                         (CaFile) get(s, "certificates.ca_file")),
-                new Policy.Host(texts(s, "host.root_users")),
+                new Policy.Host(texts(s, "host.root_users"), texts(s, "host.accepted_sudo_commands")),
                 new Policy.Logging(number(s, "logging.max_failed_logins")),
                 new Policy.Cluster(
                         flag(s, "cluster.require_quorum"),

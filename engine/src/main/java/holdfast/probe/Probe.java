@@ -3,6 +3,8 @@ package holdfast.probe;
 import holdfast.memory.Memory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -33,6 +35,13 @@ public sealed interface Probe<T> {
             case Attempt<?> attempt -> attempt.probe().unrecognized(source);
             default -> own;
         };
+    }
+
+    /** Its parts that need real logins. */
+    default Stream<Logins<?>> logins() {
+        return this instanceof Both<?, ?, T> both
+                ? Stream.concat(both.first().logins(), both.second().logins())
+                : Stream.empty();
     }
 
     /** A command with a parser that sees its output whatever the exit status was. */
@@ -134,6 +143,36 @@ public sealed interface Probe<T> {
         @Override
         public Stream<ProbeCommand> commands() {
             return Stream.empty();
+        }
+    }
+
+    /**
+     * The results of real logins, by user. A scan plans them from another probe's value, and tries those that it has a key for.
+     */
+    record Logins<F>(Probe<F> facts, Function<F, List<LoginTest>> plan)
+            implements Probe<Map<String, LoginTest.Result>> {
+        @Override
+        public Reading<Map<String, LoginTest.Result>> read(Source source) {
+            return Reading.known(source.loginResults());
+        }
+
+        @Override
+        public Stream<ProbeCommand> commands() {
+            return facts.commands();
+        }
+
+        @Override
+        public Stream<Logins<?>> logins() {
+            return Stream.of(this);
+        }
+
+        /** None where the facts are unknown or incomplete; the check reports that. */
+        public List<LoginTest> tests(Source source) {
+            try {
+                return facts.read(source) instanceof Reading.Known<F>(var known) ? plan.apply(known) : List.of();
+            } catch (RuntimeException | StackOverflowError e) {
+                return List.of();
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package holdfast.probe;
 
 import holdfast.memory.Memory;
 import java.time.Instant;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** What came back from one node: the half of it that probes are read from. */
@@ -18,6 +19,11 @@ public interface Source {
 
     /** How the visit got in. */
     LoginUsed login();
+
+    /** The results of {@link Probe.Logins}, by user. */
+    default Map<String, LoginTest.Result> loginResults() {
+        return Map.of();
+    }
 
     /** What earlier scans learned of its cluster; nothing where no history was asked. */
     default Memory memory() {

@@ -5,12 +5,15 @@ import holdfast.node.HostKey;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.node.Target;
+import holdfast.probe.Probe;
 import holdfast.probe.ProbeCommand;
 import holdfast.session.Readings;
 import holdfast.session.RootSession;
 import holdfast.session.Sessions;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -46,6 +49,7 @@ public record NodeAnswers(
             Sessions sessions,
             Target target,
             Collection<ProbeCommand> commands,
+            List<Probe.Logins<?>> logins,
             Past past,
             DeferredProbes deferred,
             Consumer<Phase> progress,
@@ -59,7 +63,11 @@ public record NodeAnswers(
             Revisit revisit = new Revisit(commands, last, sessions.time().instant());
             Readings readings =
                     revisit.complete(deferred.collect(due -> session.collect(due, scriptArrived), revisit.due()));
-            return new NodeAnswers(readings, session.address(), hostKey, revisit.asOf(), revisit.kept(readings));
+            LoginTester tester = new LoginTester(sessions.connector(), target, session::collect, last);
+            Readings tested = tester.test(logins, readings);
+            Map<String, KeptAnswer> kept = new HashMap<>(revisit.kept(readings));
+            kept.putAll(tester.kept());
+            return new NodeAnswers(tested, session.address(), hostKey, revisit.asOf(), kept);
         }
     }
 }

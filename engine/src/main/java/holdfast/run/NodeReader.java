@@ -4,6 +4,7 @@ import holdfast.inventory.Assignment;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.node.Target;
+import holdfast.probe.Probe;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
@@ -92,6 +93,16 @@ public final class NodeReader {
             Function<Assignment, List<ProbeCommand>> commands,
             Function<NodeReading, R> then)
             throws InterruptedException {
+        return readAll(assignments, commands, assignment -> List.of(), then);
+    }
+
+    /** The same with real logins, after each node's commands have run. */
+    <R> List<R> readAll(
+            List<Assignment> assignments,
+            Function<Assignment, List<ProbeCommand>> commands,
+            Function<Assignment, List<Probe.Logins<?>>> logins,
+            Function<NodeReading, R> then)
+            throws InterruptedException {
         record Due(Assignment assignment, List<ProbeCommand> commands) {}
         List<Due> due = new ArrayList<>();
         for (Assignment assignment : assignments) {
@@ -99,10 +110,17 @@ public final class NodeReader {
             due.add(new Due(assignment, commands.apply(assignment)));
         }
         return SideBySide.visit(
-                forks, due, (one, ticket) -> then.apply(readAll(one.assignment(), one.commands(), ticket)));
+                forks,
+                due,
+                (one, ticket) ->
+                        then.apply(readAll(one.assignment(), one.commands(), logins.apply(one.assignment()), ticket)));
     }
 
-    private NodeReading readAll(Assignment assignment, List<ProbeCommand> commands, SideBySide.Ticket ticket) {
+    private NodeReading readAll(
+            Assignment assignment,
+            List<ProbeCommand> commands,
+            List<Probe.Logins<?>> logins,
+            SideBySide.Ticket ticket) {
         Target target = assignment.target();
         long start = System.nanoTime();
         Reading<NodeAnswers> answers;
@@ -115,7 +133,7 @@ public final class NodeReader {
         };
         try {
             answers = Reading.known(
-                    NodeAnswers.read(sessions, target, commands, past, deferred, told, ticket::scriptArrived));
+                    NodeAnswers.read(sessions, target, commands, logins, past, deferred, told, ticket::scriptArrived));
         } catch (NodeException e) {
             String why = Clean.line(e.why(), 1000);
             answers = new Reading.Unknown<>(why);

@@ -72,6 +72,11 @@ final class Questions {
         return all;
     }
 
+    /** The probes that need real logins. */
+    List<Probe.Logins<?>> logins() {
+        return probes.values().stream().flatMap(Probe::logins).toList();
+    }
+
     @SuppressWarnings("unchecked") // each stands under the check that made it
     <F> Probe<F> probe(Check<F> check) {
         return (Probe<F>) Objects.requireNonNull(probes.get(check));

@@ -2,6 +2,7 @@ package holdfast.run;
 
 import holdfast.memory.Memory;
 import holdfast.probe.ClockOffset;
+import holdfast.probe.LoginTest;
 import holdfast.probe.LoginUsed;
 import holdfast.probe.Output;
 import holdfast.probe.Probe;
@@ -9,6 +10,7 @@ import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import java.time.Instant;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** What came back from a node, together with what is remembered of its cluster. */
@@ -32,6 +34,11 @@ record RememberingSource(Source source, Memory memory) implements Source {
     @Override
     public LoginUsed login() {
         return source.login();
+    }
+
+    @Override
+    public Map<String, LoginTest.Result> loginResults() {
+        return source.loginResults();
     }
 
     @Override

@@ -188,7 +188,10 @@ public final class Scan {
 
         Result result() throws InterruptedException {
             List<Judged> all = reader.readAll(
-                    assignments, assignment -> questions(assignment).commands(), this::judged);
+                    assignments,
+                    assignment -> questions(assignment).commands(),
+                    assignment -> questions(assignment).logins(),
+                    this::judged);
             List<Visited> visited = all.stream().map(Judged::node).toList();
             List<Datacenter> datacenters = Datacenter.among(visited);
             datacenters.forEach(this::assess);

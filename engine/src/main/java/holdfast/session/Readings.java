@@ -1,6 +1,7 @@
 package holdfast.session;
 
 import holdfast.probe.ClockOffset;
+import holdfast.probe.LoginTest;
 import holdfast.probe.LoginUsed;
 import holdfast.probe.Output;
 import holdfast.probe.Probe;
@@ -72,6 +73,17 @@ public final class Readings implements Source {
     @Override
     public LoginUsed login() {
         return login;
+    }
+
+    @Override
+    public Map<String, LoginTest.Result> loginResults() {
+        Map<String, LoginTest.Result> results = new HashMap<>();
+        answers.forEach((name, answer) -> {
+            if (name.startsWith(LoginTest.PREFIX) && answer instanceof Reading.Known<Output>(var output)) {
+                results.put(name.substring(LoginTest.PREFIX.length()), LoginTest.Result.parse(output.stdout()));
+            }
+        });
+        return results;
     }
 
     @Override

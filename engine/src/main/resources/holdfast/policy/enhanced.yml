@@ -26,6 +26,7 @@ certificates:
   ca_file: ""
 host:
   root_users: []
+  accepted_sudo_commands: []
 logging:
   max_failed_logins: 20
 cluster:

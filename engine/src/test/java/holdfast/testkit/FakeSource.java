@@ -2,6 +2,7 @@ package holdfast.testkit;
 
 import holdfast.memory.Memory;
 import holdfast.probe.ClockOffset;
+import holdfast.probe.LoginTest;
 import holdfast.probe.LoginUsed;
 import holdfast.probe.OfferedAlgorithms;
 import holdfast.probe.Output;
@@ -27,6 +28,7 @@ public final class FakeSource implements Source {
     private Reading<ClockOffset> clock = Reading.known(new ClockOffset(0, 1));
     private Instant now = NOW;
     private LoginUsed login = new LoginUsed("ops", true);
+    private final Map<String, LoginTest.Result> loginResults = new TreeMap<>();
     private Memory memory = Memory.NONE;
     private @Nullable IdentityHashMap<Probe<?>, Parsed> cache;
     private final Map<Probe<?>, Reading<?>> combined = new IdentityHashMap<>();
@@ -76,6 +78,7 @@ public final class FakeSource implements Source {
         copy.clock = clock;
         copy.now = now;
         copy.login = login;
+        copy.loginResults.putAll(loginResults);
         copy.memory = memory;
         copy.cache = cache;
         return copy;
@@ -151,6 +154,17 @@ public final class FakeSource implements Source {
     @Override
     public LoginUsed login() {
         return login;
+    }
+
+    /** The result of a test login. */
+    public FakeSource loginTest(String user, LoginTest.Outcome outcome, String detail) {
+        loginResults.put(user, new LoginTest.Result(outcome, detail));
+        return this;
+    }
+
+    @Override
+    public Map<String, LoginTest.Result> loginResults() {
+        return loginResults;
     }
 
     /** What earlier scans learned; nothing unless told otherwise. */

@@ -7,8 +7,8 @@ import static holdfast.check.Verdict.unknown;
 
 import holdfast.accounts.Account;
 import holdfast.accounts.Account.Password;
-import holdfast.accounts.Account.Sudo;
 import holdfast.accounts.Accounts;
+import holdfast.accounts.SudoRules.Rule;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
@@ -28,12 +28,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Nobody becomes root whom the policy does not name, and nobody without a password of his own. */
+/** Only accounts that the policy names have a user id, group or sudo rule that is equivalent to root. */
 @CheckInfo(
-        title = "Only those who should can become root",
-        problem = "Somebody can become root who should not",
+        title = "Only approved accounts have root access by user id, group or sudo",
+        problem = "Unapproved account with root access, or an empty or copied password",
         severity = Severity.HIGH,
         proxmoxOnly = false,
         tags = {"access"},
@@ -45,9 +44,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
 
     record Facts(Accounts accounts, LoginUsed login) {}
 
-    /**
-     * @param isUnnamed whether all that is wrong is that the policy does not name him
-     */
+    /** @param isUnnamed whether the only fault is that the policy does not name the account */
     private record Violation(Account account, String why, Severity severity, boolean isUnnamed) {
         String words() {
             return "%s %s".formatted(name(account.name()), why);
@@ -56,46 +53,63 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(Accounts.probe(policy.sshd().breakGlass()), new Probe.Login(), Facts::new);
+        return Probe.both(Accounts.probe(policy), new Probe.Login(), Facts::new);
     }
 
     @Override
     public Verdict judge(Facts facts, Policy policy) {
+        Accounts accounts = facts.accounts();
         Set<String> named = new HashSet<>(policy.host().rootUsers());
         named.addAll(policy.sshd().breakGlass());
         named.add("root");
         named.add(facts.login().user());
-        List<Violation> violations = facts.accounts().all().stream()
-                .filter(account -> !account.isExpired())
-                .flatMap(account -> violations(account, named, policy).stream())
-                .sorted(Comparator.comparing(Violation::severity).reversed())
+        Set<String> privileged = accounts.privileged();
+        // A service keeps its groups when its account expires.
+        List<Account> active = accounts.all().stream()
+                .filter(account -> !account.isExpired()
+                        || (account.isSystem() && !account.powers().isEmpty()))
                 .toList();
+        List<Violation> violations = new ArrayList<>();
+        for (Account account : active) {
+            violations.addAll(passwordViolations(account, privileged.contains(account.name())));
+            if (privileged.contains(account.name()) && !named.contains(account.name())) {
+                // An empty list usually means that the policy has not been written yet.
+                boolean isHidden =
+                        account.isRoot() || !policy.host().rootUsers().isEmpty();
+                violations.add(new Violation(
+                        account,
+                        routes(account, accounts, privileged),
+                        isHidden ? Severity.HIGH : Severity.MEDIUM,
+                        true));
+            }
+        }
+        violations.sort(Comparator.comparing(Violation::severity).reversed());
         if (!violations.isEmpty()) {
             return fail("%s%s", violations.getFirst().words(), Plural.moreClauses(violations.size(), 1))
                     .severity(violations.getFirst().severity())
                     .expected("root, this run's user, and those of host.root_users and sshd.break_glass")
-                    .actual(violations.stream()
-                            .map(violation -> name(violation.account().name()))
-                            .distinct()
-                            .collect(Collectors.joining(", ")))
+                    .actual(names(violations))
                     .evidence(violations.stream().map(Violation::words).toList())
-                    .remedy(remedy(violations, policy));
+                    .remedy(remedy(violations, accounts, policy));
         }
-        List<String> silent = facts.accounts().all().stream()
-                .filter(account -> account.sudo() == Sudo.UNKNOWN && !named.contains(account.name()))
-                .map(account -> name(account.name()))
+        List<String> unread = accounts.withUnknownRules().stream()
+                .filter(user -> !named.contains(user))
+                .map(PrivilegedUsers::name)
                 .toList();
-        if (!silent.isEmpty()) {
-            return unknown("sudo did not answer in time whether %s can become root", String.join(", ", silent));
+        if (!unread.isEmpty()) {
+            return unknown(
+                    "the sudo rules of %s are not known: 'sudo -l -U' failed, timed out or printed an unrecognized rule",
+                    Plural.list(unread, 5));
         }
-        if (!facts.accounts().isWhole()) {
-            return unknown("the node does not tell all of its accounts");
+        if (!accounts.isWhole()) {
+            return unknown("the list of accounts is incomplete");
         }
         return pass(
                 "who can become root: %s",
-                facts.accounts().all().stream()
-                        .filter(PrivilegedUsers::isPrivileged)
-                        .map(account -> name(account.name()))
+                active.stream()
+                        .map(Account::name)
+                        .filter(privileged::contains)
+                        .map(PrivilegedUsers::name)
                         .collect(Collectors.joining(", ")));
     }
 
@@ -103,48 +117,67 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
         return Clean.line(user, 40);
     }
 
-    private static boolean isPrivileged(Account account) {
-        return account.isRoot()
-                || account.sudo() == Sudo.FREE
-                || account.sudo() == Sudo.ASKED
-                || !account.powers().isEmpty();
+    private static String names(List<Violation> violations) {
+        return violations.stream()
+                .map(violation -> name(violation.account().name()))
+                .distinct()
+                .collect(Collectors.joining(", "));
     }
 
-    private static List<Violation> violations(Account account, Set<String> named, Policy policy) {
+    private static List<Violation> passwordViolations(Account account, boolean isPrivileged) {
         List<Violation> violations = new ArrayList<>();
         if (account.password() == Password.EMPTY && account.hasShell()) {
             violations.add(new Violation(
                     account,
-                    "has an empty password: whoever is at the console, or logged in as anybody, gets in",
-                    isPrivileged(account) ? Severity.CRITICAL : Severity.HIGH,
+                    "has an empty password: it can be used from the console and from any other account",
+                    isPrivileged ? Severity.CRITICAL : Severity.HIGH,
                     false));
         }
-        if (!account.samePassword().isEmpty() && isPrivileged(account)) {
+        if (!account.samePassword().isEmpty() && isPrivileged) {
             violations.add(new Violation(
                     account,
                     "has the same password as " + name(String.join(", ", account.samePassword())),
                     Severity.MEDIUM,
                     false));
         }
-        if (!named.contains(account.name()) && isPrivileged(account)) {
-            String how = Stream.of(
-                            account.isRoot() ? "has root's number 0" : "",
-                            account.sudo() == Sudo.FREE ? "can become root with sudo, without a password" : "",
-                            account.sudo() == Sudo.ASKED ? "can become root with sudo" : "",
-                            account.powers().isEmpty()
-                                    ? ""
-                                    : "is in the group %s, which is as good as root"
-                                            .formatted(String.join(", ", account.powers())))
-                    .filter(words -> !words.isEmpty())
-                    .collect(Collectors.joining(" and "));
-            // Where nobody is named, few have thought of it yet.
-            boolean isHidden = account.isRoot() || !policy.host().rootUsers().isEmpty();
-            violations.add(new Violation(account, how, isHidden ? Severity.HIGH : Severity.MEDIUM, true));
-        }
         return violations;
     }
 
-    private static Remedy remedy(List<Violation> violations, Policy policy) {
+    /** How an account becomes root. */
+    private static String routes(Account account, Accounts accounts, Set<String> privileged) {
+        List<String> routes = new ArrayList<>();
+        if (account.isRoot()) {
+            routes.add("has root's user id 0");
+        }
+        List<Rule> rules = accounts.sudo().of(account.name()).stream()
+                .filter(rule -> Accounts.leadsTo(rule, privileged))
+                .toList();
+        if (rules.stream().anyMatch(Rule::isRootShell)) {
+            boolean isFree = rules.stream()
+                    .anyMatch(rule -> rule.isRootShell() && rule.passwordOf().isEmpty());
+            routes.add("can become root with sudo" + (isFree ? ", without a password" : ""));
+        } else if (!rules.isEmpty()) {
+            routes.add("has sudo rules that count as root access: "
+                    + Plural.list(
+                            rules.stream()
+                                    .map(PrivilegedUsers::describe)
+                                    .distinct()
+                                    .toList(),
+                            6));
+        }
+        if (!account.powers().isEmpty()) {
+            routes.add(
+                    "is in the group %s, which is equivalent to root".formatted(String.join(", ", account.powers())));
+        }
+        return String.join(" and ", routes);
+    }
+
+    private static String describe(Rule rule) {
+        String targets = rule.targets().contains("*") ? "any other user" : name(String.join(" or ", rule.targets()));
+        return Clean.line(rule.program(), 80) + (rule.targets().contains("root") ? "" : " as " + targets);
+    }
+
+    private static Remedy remedy(List<Violation> violations, Accounts accounts, Policy policy) {
         List<Violation> faults =
                 violations.stream().filter(violation -> !violation.isUnnamed()).toList();
         if (!faults.isEmpty()) {
@@ -158,34 +191,44 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                             .toArray(String[]::new));
         }
         if (policy.host().rootUsers().isEmpty()) {
-            return refused(
-                    "the policy does not say who may become root",
-                    "name those who may: host: { root_users: [%s] }"
-                            .formatted(violations.stream()
-                                    .map(violation -> name(violation.account().name()))
-                                    .distinct()
-                                    .collect(Collectors.joining(", "))),
-                    "take it from the others: gpasswd -d USER sudo");
+            return manual("the policy does not say who may become root", violations, accounts);
         }
         for (Violation violation : violations) {
-            if (violation.account().password() == Password.UNKNOWN) {
-                return refused(
-                        "%s is no account of this node"
-                                .formatted(name(violation.account().name())),
-                        "take its rights away where it is kept, or in /etc/sudoers");
+            Account account = violation.account();
+            if (account.password() == Password.UNKNOWN) {
+                return manual("%s is not a local account".formatted(name(account.name())), violations, accounts);
+            }
+            if (account.isSystem()) {
+                return manual(
+                        "%s is a system account, and expiring it could stop a service".formatted(name(account.name())),
+                        violations,
+                        accounts);
             }
         }
         return Remedy.steps(violations.stream()
                         .map(Violation::account)
-                        .distinct()
-                        .map(PrivilegedUsers::lock)
+                        .map(PrivilegedUsers::expire)
                         .toArray(Change[]::new))
                 .guarded()
-                .noting("whoever is logged in stays in: loginctl terminate-user USER ends that");
+                .noting("open sessions continue; to end them: loginctl terminate-user USER");
     }
 
-    /** An account that has expired lets nobody in by any way, and keeps its password and keys. */
-    private static Change lock(Account account) {
+    private static Remedy manual(String why, List<Violation> violations, Accounts accounts) {
+        List<String> advice = new ArrayList<>();
+        advice.add(
+                "approve the accounts that need root access: host: { root_users: [%s] }".formatted(names(violations)));
+        advice.add("remove the sudo rules or groups of the others; to list the rules: sudo -l -U "
+                + Shell.quote(violations.getFirst().account().name()));
+        if (violations.stream()
+                .flatMap(violation -> accounts.sudo().of(violation.account().name()).stream())
+                .anyMatch(rule -> rule.givesControl() && !rule.program().equals("ALL"))) {
+            advice.add("list a command that cannot give root access in host.accepted_sudo_commands");
+        }
+        return refused(why, advice.toArray(String[]::new));
+    }
+
+    /** An expired account cannot log in or use sudo, and keeps its password and keys. */
+    private static Change expire(Account account) {
         String user = Shell.quote(account.name());
         return new Change.Run(
                 "chage -E 0 -- " + user,

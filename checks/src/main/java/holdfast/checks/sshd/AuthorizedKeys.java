@@ -5,8 +5,6 @@ import static holdfast.check.Verdict.fail;
 import static holdfast.check.Verdict.pass;
 import static holdfast.check.Verdict.unknown;
 
-import holdfast.accounts.Account;
-import holdfast.accounts.Account.Sudo;
 import holdfast.accounts.Accounts;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
@@ -38,10 +36,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** No key opens the door of root, or of somebody who can become root, that nobody answers for. */
+/** Root, and every account that can become root, accepts only approved and strong keys. */
 @CheckInfo(
-        title = "Only known and strong keys open root's door",
-        problem = "A key that nobody answers for, or a weak one, opens root's door",
+        title = "Accounts with root access accept only approved, strong SSH keys",
+        problem = "Unapproved or weak SSH key with root access",
         severity = Severity.HIGH,
         proxmoxOnly = false,
         tags = {"access"},
@@ -68,7 +66,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
             return "%s, %s, %s"
                     .formatted(
                             AuthorizedKeys.words(key),
-                            user.equals(LoginKeys.AUTHORITIES) ? "whose certificates open doors" : "for " + user,
+                            user.equals(LoginKeys.AUTHORITIES) ? "a trusted certificate authority" : "for " + user,
                             why);
         }
     }
@@ -84,13 +82,27 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
-                Probe.both(Sshd.probe(policy), Accounts.probe(policy.sshd().breakGlass()), Map::entry),
+                Probe.both(Sshd.probe(policy), Accounts.probe(policy), Map::entry),
                 Probe.attempt(Membership.PROBE),
                 (both, membership) -> new Facts(both.getKey(), both.getValue(), membership));
     }
 
     @Override
     public Verdict judge(Facts facts, Policy policy) {
+        Verdict written = judgeWritten(facts, policy);
+        // A running sshd that has not read its configuration may use other key files.
+        return written instanceof Verdict.Pass
+                ? facts.sshd().inForce(facts.sshd().ofOnlyServer(written))
+                : written;
+    }
+
+    @Override
+    public Verdict judgeFixed(Facts facts, Policy policy) {
+        return judgeWritten(facts, policy);
+    }
+
+    @Override
+    public Verdict judgeWritten(Facts facts, Policy policy) {
         LoginKeys keys = facts.sshd().keys();
         if (!(facts.membership() instanceof Reading.Known<Membership>(var membership))) {
             return unknown("who the cluster's members are is not known, and some keys are theirs");
@@ -101,9 +113,12 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .findFirst();
         List<String> listed = policy.sshd().authorizedKeys();
         Map<String, List<Stranger>> strangers = new LinkedHashMap<>();
-        List<String> unread = new ArrayList<>();
+        Set<String> unread = new LinkedHashSet<>();
         Set<String> known = new LinkedHashSet<>();
         for (String user : users(facts.accounts())) {
+            keys.commands(user)
+                    .forEach(
+                            command -> unread.add("the keys that AuthorizedKeysCommand %s returns".formatted(command)));
             for (KeyFile file : keys.of(user)) {
                 if (file.state() == State.HANGS
                         || (file.state() == State.UNREADABLE && file.keys().isEmpty())) {
@@ -135,17 +150,17 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                     .evidence(all.stream().map(Stranger::words).toList())
                     .remedy(remedy(facts.sshd(), membership, all, listed));
         }
-        facts.accounts().all().stream()
-                .filter(account -> account.sudo() == Sudo.UNKNOWN)
-                .forEach(account -> unread.add("whether %s can become root".formatted(account.name())));
+        facts.accounts().withUnknownRules().stream()
+                .filter(user -> !keys.of(user).isEmpty() || !keys.commands(user).isEmpty())
+                .filter(user -> !users(facts.accounts()).contains(user))
+                .forEach(user -> unread.add("whether %s can become root".formatted(user)));
         keys.trouble().ifPresent(unread::add);
-        keys.command().ifPresent(command -> unread.add("what the command tells that sshd asks: " + command));
         if (!keys.ofEverybody() || !facts.accounts().isWhole()) {
-            unread.add("whether these are all people");
+            unread.add("whether the list of accounts is complete");
         }
         return unread.isEmpty()
                 ? pass(
-                        "keys that open root's door: %s%s",
+                        "keys with root access: %s%s",
                         known.isEmpty()
                                 ? "none"
                                 : String.join(", ", known.stream().limit(SHOWN).toList()),
@@ -153,15 +168,11 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 : unknown("not known: %s", String.join("; ", unread));
     }
 
-    /** Root, whoever can become root, and authorities whose certificates open any door. */
+    /** Root, the certificate authorities, and the accounts that can become root. */
     private static List<String> users(Accounts accounts) {
         return Stream.concat(
                         Stream.of("root", LoginKeys.AUTHORITIES),
-                        accounts.all().stream()
-                                .filter(account -> account.isRoot()
-                                        || account.sudo() != Sudo.NONE
-                                        || !account.powers().isEmpty())
-                                .map(Account::name))
+                        accounts.privileged().stream().sorted())
                 .distinct()
                 .toList();
     }
@@ -191,7 +202,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
             boolean isListed = listed.contains(key.fingerprint());
             boolean isMine = login.key().filter(key.fingerprint()::equals).isPresent();
             if (key.marks().contains("expired")
-                    || claimed == 1
+                    || (claimed == 1 && (own.isEmpty() || !member.equals(Optional.of(membership.nodeName()))))
                     || own.filter(key.fingerprint()::equals).isPresent()) {
                 continue;
             }
@@ -317,14 +328,21 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
             if (sshd.keys().of(user).stream()
                     .filter(other -> other.state() == State.READ)
                     .flatMap(other -> other.keys().stream())
-                    .noneMatch(key -> key.opensForPeople()
+                    .noneMatch(key -> key.givesShell()
                             && !out.contains(key.fingerprint())
                             && !(file.isShared() && isOfNode(key, membership)))) {
                 return refused(
                         "no key of a person would be left for %s".formatted(user),
                         "add one that you trust first: ssh-copy-id %s@NODE".formatted(user));
             }
-            changes.add(new Change.EditFile(file.path(), new RemoveKeys(out), true)
+            changes.add(new Change.EditFile(
+                            file.path(),
+                            new RemoveKeys(
+                                    out,
+                                    entry.getValue().stream()
+                                            .map(stranger -> stranger.key().line())
+                                            .collect(Collectors.toSet())),
+                            true)
                     .byHand("take out of %s: %s".formatted(file.path(), String.join(", ", out))));
         }
         Remedy.Steps steps =

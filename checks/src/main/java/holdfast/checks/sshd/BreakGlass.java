@@ -6,31 +6,30 @@ import static holdfast.check.Verdict.pass;
 import static holdfast.check.Verdict.unknown;
 
 import holdfast.accounts.Account;
-import holdfast.accounts.Account.Password;
-import holdfast.accounts.Account.Sudo;
 import holdfast.accounts.Accounts;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
-import holdfast.checks.sshd.LoginKeys.KeyFile;
-import holdfast.checks.sshd.LoginKeys.LoginKey;
-import holdfast.checks.sshd.LoginKeys.State;
 import holdfast.policy.Policy;
+import holdfast.probe.LoginTest;
+import holdfast.probe.LoginTest.Outcome;
+import holdfast.probe.LoginTest.Result;
+import holdfast.probe.Partial;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Those whom the policy names for emergencies can log in by key and become root, and not all of them by way of /etc/pve. */
+/** The break-glass users can log in by key and become root, and at least one of them does not depend on /etc/pve. */
 @CheckInfo(
         title = "The break-glass users can log in and become root",
-        problem = "A break-glass user could not get in, or not become root",
+        problem = "A break-glass user cannot log in or become root",
         severity = Severity.HIGH,
         proxmoxOnly = false,
         tags = {"access", "availability"},
@@ -40,27 +39,81 @@ import java.util.stream.Stream;
         })
 public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
 
-    record Facts(Sshd sshd, Accounts accounts) {}
+    record Configuration(Sshd sshd, Accounts accounts) implements Partial {
+
+        @Override
+        public List<String> unrecognized() {
+            return sshd.keys().logins().stream()
+                    .flatMap(caller -> Settings.unrecognized(caller.settings()))
+                    .toList();
+        }
+
+        /** A user's login from each address that administrators use. */
+        List<EmergencyLogin> logins(Account account) {
+            return sshd.keys().logins().stream()
+                    .filter(caller -> caller.user().equals(account.name()))
+                    .map(caller -> new EmergencyLogin(account, caller, sshd.keys(), accounts))
+                    .toList();
+        }
+
+        /** Whether this run itself logged in by key as that user, and became root. */
+        boolean isThisRun(String user) {
+            return sshd.login().byKey()
+                    && sshd.login().offered().isPresent()
+                    && sshd.login().user().equals(user);
+        }
+
+        List<LoginTest> tests() {
+            return accounts.all().stream()
+                    .filter(account -> !isThisRun(account.name()))
+                    .flatMap(account -> logins(account).stream())
+                    .filter(login -> login.caller().kind() == Sshd.Kind.CLIENT)
+                    .flatMap(login -> login.test().stream())
+                    .toList();
+        }
+    }
+
+    /** @param results of real logins, by user */
+    record Facts(Configuration configuration, Map<String, Result> results) {}
+
+    /**
+     * What is known about one user.
+     *
+     * @param holdsAnyway whether the faults hold whatever configuration the running sshd has read
+     */
+    private record Assessment(
+            String user,
+            List<String> faults,
+            boolean holdsAnyway,
+            List<String> doubts,
+            boolean isVerified,
+            boolean isIndependent) {
+
+        static Assessment failed(String user, List<String> faults, boolean holdsAnyway) {
+            return new Assessment(user, faults, holdsAnyway, List.of(), false, false);
+        }
+
+        static Assessment doubtful(String user, String doubt) {
+            return new Assessment(user, List.of(), false, List.of(doubt), false, false);
+        }
+    }
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(Sshd.probe(policy), Accounts.probe(policy.sshd().breakGlass()), Facts::new);
+        Probe<Configuration> configuration = Probe.both(Sshd.probe(policy), Accounts.probe(policy), Configuration::new);
+        return policy.sshd().breakGlass().isEmpty()
+                ? Probe.both(configuration, new Probe.Login(), (known, login) -> new Facts(known, Map.of()))
+                : Probe.both(configuration, new Probe.Logins<>(configuration, Configuration::tests), Facts::new);
     }
 
     @Override
     public Verdict judge(Facts facts, Policy policy) {
         Verdict written = judgeWritten(facts, policy);
-        // An account's own faults hold whatever sshd has read.
-        boolean isAboutAccounts = facts.sshd().keys().trouble().isEmpty()
-                && policy.sshd().breakGlass().stream()
-                        .anyMatch(user -> facts.accounts().named(user)
-                                        instanceof Reading.Known<Optional<Account>>(var account)
-                                && !account.map(known -> hindrances(facts.sshd().keys(), known))
-                                        .orElse(List.of("absent"))
-                                        .isEmpty());
-        return written instanceof Verdict.NotApplicable || isAboutAccounts
+        return written instanceof Verdict.NotApplicable
+                        || policy.sshd().breakGlass().stream()
+                                .anyMatch(user -> assess(user, facts).holdsAnyway())
                 ? written
-                : facts.sshd().inForce(written);
+                : facts.configuration().sshd().inForce(written);
     }
 
     @Override
@@ -69,144 +122,120 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         if (users.isEmpty()) {
             return notApplicable("the policy names nobody in sshd.break_glass");
         }
-        if (facts.sshd().keys().trouble().isPresent()) {
-            return unknown("%s", facts.sshd().keys().trouble().get());
-        }
-        Map<String, List<String>> hindered = new LinkedHashMap<>();
-        boolean own = false;
-        for (String user : users) {
-            if (!(facts.accounts().named(user) instanceof Reading.Known<Optional<Account>>(var found))) {
-                return unknown("whether %s could get in is not known: the system's users could not be asked", user);
-            }
-            if (found.isEmpty()) {
-                hindered.put(user, List.of("there is no such user"));
-                continue;
-            }
-            Account account = found.get();
-            if (account.sudo() == Sudo.UNKNOWN) {
-                return unknown("whether %s could become root is not known: sudo did not answer", user);
-            }
-            List<String> hindrances = new ArrayList<>(hindrances(facts.sshd().keys(), account));
-            sshd(facts.sshd(), account).ifPresent(hindrances::add);
-            if (hindrances.isEmpty()) {
-                own |= facts.sshd().keys().command().isPresent()
-                        || facts.sshd().keys().of(user).stream()
-                                .anyMatch(file -> !file.isShared() && hasKeyOfAPerson(file));
-            } else {
-                hindered.put(user, hindrances);
-            }
-        }
-        List<String> evidence = hindered.entrySet().stream()
-                .map(entry -> "%s: %s".formatted(entry.getKey(), String.join("; ", entry.getValue())))
+        List<Assessment> all = users.stream().map(user -> assess(user, facts)).toList();
+        List<Assessment> failed =
+                all.stream().filter(one -> !one.faults().isEmpty()).toList();
+        List<String> evidence = failed.stream()
+                .map(one -> "%s: %s".formatted(one.user(), String.join("; ", one.faults())))
                 .toList();
-        if (hindered.size() == users.size()) {
+        if (failed.size() == users.size()) {
             return fail("nobody is left who could get in in an emergency: %s", String.join("; ", evidence))
                     .severity(Severity.CRITICAL)
-                    .expected("one of %s at least".formatted(String.join(", ", users)))
+                    .expected("at least one of %s".formatted(String.join(", ", users)))
                     .actual("nobody")
                     .evidence(evidence)
-                    .advice("give one of them a key and sudo while you are still in");
+                    .advice("restore the login of one of them while you still have access");
         }
-        if (!hindered.isEmpty()) {
+        if (!failed.isEmpty()) {
             return fail("%s", String.join("; ", evidence))
                     .expected("all of %s".formatted(String.join(", ", users)))
-                    .actual("without %s".formatted(String.join(", ", hindered.keySet())))
+                    .actual("without " + names(failed.stream()))
                     .evidence(evidence)
-                    .advice("mend the account, or take it out of sshd.break_glass");
+                    .advice("repair the account, or remove it from sshd.break_glass");
         }
-        if (!own) {
-            return fail("while /etc/pve hangs nobody gets in: root's keys are a link into it, and nobody else is named")
-                    .expected("keys that lie on the node itself")
-                    .actual("keys below /etc/pve alone")
+        List<String> doubts = all.stream()
+                .filter(one -> !one.doubts().isEmpty())
+                .map(one -> "whether %s can log in and become root is not known: %s"
+                        .formatted(one.user(), String.join("; ", one.doubts())))
+                .toList();
+        if (!doubts.isEmpty()) {
+            return unknown("%s", String.join("; ", doubts));
+        }
+        if (all.stream().noneMatch(Assessment::isIndependent)) {
+            if (users.stream()
+                    .anyMatch(user ->
+                            !facts.configuration().sshd().keys().commands(user).isEmpty())) {
+                return unknown(
+                        "whether AuthorizedKeysCommand returns a key that works while /etc/pve hangs is not known");
+            }
+            return fail("while /etc/pve hangs nobody gets in: the keys of all break-glass users are stored there")
+                    .expected("keys that are stored on the node itself")
+                    .actual("keys below /etc/pve only")
                     .advice(
-                            "put a key into /root/.ssh/authorized_keys2, which Proxmox VE leaves alone",
+                            "add a key to a local file that AuthorizedKeysFile names, by default /root/.ssh/authorized_keys2",
                             "or name another user in sshd.break_glass");
         }
-        return pass("%s can log in by key and become root", String.join(", ", users));
+        String unverified = names(all.stream().filter(one -> !one.isVerified()));
+        return pass(
+                "%s can log in by key and become root%s",
+                String.join(", ", users),
+                unverified.isEmpty()
+                        ? ", verified by a login"
+                        : "; for %s this is inferred from the configuration".formatted(unverified));
     }
 
-    /** What keeps somebody out, or from becoming root, apart from what sshd is told. */
-    private static List<String> hindrances(LoginKeys keys, Account account) {
-        List<String> hindrances = new ArrayList<>();
-        if (account.isExpired()) {
-            hindrances.add("the account has expired");
-        }
-        if (account.hasExpiredPassword()) {
-            hindrances.add("its password has expired, and has to be changed before anything else");
-        }
-        if (!account.hasShell()) {
-            hindrances.add("the account has no shell that can be started");
-        }
-        List<KeyFile> files = keys.of(account.name());
-        boolean elsewhere =
-                keys.command().isPresent() || !keys.of(LoginKeys.AUTHORITIES).isEmpty();
-        if (!elsewhere && files.stream().noneMatch(BreakGlass::hasKeyOfAPerson)) {
-            hindrances.add(files.stream()
-                    .filter(file -> file.state() != State.READ)
-                    .findFirst()
-                    .map(file -> file.state().words + file.culprit())
-                    .orElse("there is no key for it"));
-        }
-        if (!account.isRoot() && account.sudo() == Sudo.NONE) {
-            hindrances.add("it cannot become root with sudo");
-        }
-        if (!account.isRoot() && account.sudo() == Sudo.ASKED && account.password() == Password.LOCKED) {
-            hindrances.add("sudo asks for its password, and it has none");
-        }
-        return hindrances;
+    private static String names(Stream<Assessment> assessments) {
+        return assessments.map(Assessment::user).collect(Collectors.joining(", "));
     }
 
-    private static boolean hasKeyOfAPerson(KeyFile file) {
-        return file.state() == State.READ && file.keys().stream().anyMatch(LoginKey::opensForPeople);
+    private static Assessment assess(String user, Facts facts) {
+        Configuration configuration = facts.configuration();
+        if (!(configuration.accounts().named(user) instanceof Reading.Known<Optional<Account>>(var account))) {
+            return Assessment.doubtful(user, "the lookup of the account timed out");
+        }
+        if (account.isEmpty()) {
+            return Assessment.failed(user, List.of("there is no such user"), true);
+        }
+        Optional<Result> result = configuration.isThisRun(user)
+                ? Optional.of(new Result(Outcome.ROOT, ""))
+                : Optional.ofNullable(facts.results().get(user));
+        if (result.isPresent() && result.get().outcome() == Outcome.FAILED) {
+            return Assessment.failed(user, List.of(result.get().detail()), true);
+        }
+        Optional<String> trouble = configuration.sshd().keys().trouble();
+        if (trouble.isPresent()) {
+            return Assessment.doubtful(user, trouble.get());
+        }
+        List<EmergencyLogin> logins = configuration.logins(account.get());
+        boolean hasAdminNetworks =
+                logins.stream().anyMatch(login -> login.caller().kind() == Sshd.Kind.ADMIN);
+        // One admin network is enough. The controller's own address counts where the policy names none.
+        return logins.stream()
+                .filter(login -> !hasAdminNetworks || login.caller().kind() == Sshd.Kind.ADMIN)
+                .map(login -> assess(login, result))
+                .min(Comparator.comparingInt((Assessment one) -> one.faults().size())
+                        .thenComparingInt(one -> one.doubts().size()))
+                .orElseGet(() -> Assessment.doubtful(user, "sshd was not asked about it"));
     }
 
-    /** What sshd has against him, from where administrators come. */
-    private static Optional<String> sshd(Sshd facts, Account account) {
-        String user = account.name();
-        List<Sshd.Caller> callers = facts.callers().stream()
-                .filter(caller -> caller.user().equals(user) || caller.user().equals("nobody"))
-                .sorted(Comparator.comparing(
-                                (Sshd.Caller caller) -> !caller.user().equals(user))
-                        .thenComparingInt(BreakGlass::distance))
-                .toList();
-        if (callers.isEmpty()) {
-            return Optional.of("sshd was not asked about it");
+    private static Assessment assess(EmergencyLogin login, Optional<Result> result) {
+        String user = login.account().name();
+        List<String> faults = login.accountFaults();
+        Outcome outcome = result.map(Result::outcome).orElse(Outcome.INCOMPLETE);
+        boolean isDisproved = outcome == Outcome.ROOT && login.caller().kind() == Sshd.Kind.CLIENT;
+        if (!isDisproved && (!faults.isEmpty() || login.sshdFault().isPresent())) {
+            return Assessment.failed(
+                    user,
+                    Stream.concat(faults.stream(), login.sshdFault().stream()).toList(),
+                    !faults.isEmpty());
         }
-        Sshd.Caller caller = callers.get(0);
-        if (!caller.setting("pubkeyauthentication").equals("yes")) {
-            return Optional.of("sshd takes no keys from " + caller.from());
+        List<String> doubts = new ArrayList<>();
+        if (outcome == Outcome.INCOMPLETE) {
+            doubts.addAll(login.loginDoubts());
         }
-        if (!Allowed.in(caller.settings(), user, caller.address(), account.groups())) {
-            return Optional.of("AllowUsers, DenyUsers or their groups keep it out from " + caller.from());
+        if (outcome != Outcome.ROOT) {
+            doubts.addAll(login.sudoDoubts());
         }
-        String rootLogin = caller.setting("permitrootlogin");
-        if (account.isRoot() && (rootLogin.equals("no") || rootLogin.equals("forced-commands-only"))) {
-            return Optional.of("PermitRootLogin %s keeps it out from %s".formatted(rootLogin, caller.from()));
+        if (outcome == Outcome.INCOMPLETE && (result.isPresent() || !doubts.isEmpty())) {
+            doubts.add(result.map(incomplete -> "the test login did not complete: " + incomplete.detail())
+                    .orElse("no test login was possible from this machine with its keys"));
         }
-        String methods = caller.settings().getOrDefault("authenticationmethods", "any");
-        boolean hasPassword = account.password() != Password.LOCKED;
-        if (!methods.equals("any") && Stream.of(methods.split("\\s+")).noneMatch(list -> isEnough(list, hasPassword))) {
-            return Optional.of("AuthenticationMethods %s asks for more than its key".formatted(methods));
-        }
-        return Optional.empty();
-    }
-
-    /** Whether a key, and the password where there is one, are all that a list of methods asks for. */
-    private static boolean isEnough(String methods, boolean hasPassword) {
-        List<String> all = List.of(methods.split(","));
-        return all.contains("publickey")
-                && all.stream()
-                        .allMatch(method -> method.equals("publickey")
-                                || (hasPassword
-                                        && (method.equals("password") || method.startsWith("keyboard-interactive"))));
-    }
-
-    private static int distance(Sshd.Caller caller) {
-        return switch (caller.kind()) {
-            case ADMIN -> 0;
-            case CLIENT -> 1;
-            case OUTSIDE -> 2;
-            case PEER, SELF, MATCH -> 3;
-        };
+        return new Assessment(
+                user,
+                List.of(),
+                false,
+                doubts.stream().distinct().toList(),
+                outcome == Outcome.ROOT,
+                login.isIndependentOfCluster());
     }
 }

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 
 /** What sshd offers in a key exchange is strong, whatever a client would settle for. */
 @CheckInfo(
-        title = "SSH offers strong algorithms only",
-        problem = "SSH offers weak algorithms",
+        title = "SSH offers only strong algorithms and host keys",
+        problem = "SSH offers weak algorithms or a weak host key",
         severity = Severity.MEDIUM,
         proxmoxOnly = false,
         tags = {"access", "crypto"},
@@ -53,6 +53,12 @@ public final class Crypto implements Check.OfNode<Sshd> {
 
     @Override
     public Verdict judge(Sshd facts, Policy policy) {
+        return facts.ofOnlyServer(HostKeySizes.added(judgeFixed(facts, policy), facts));
+    }
+
+    /** The fix changes algorithms only. */
+    @Override
+    public Verdict judgeFixed(Sshd facts, Policy policy) {
         Optional<OfferedAlgorithms> offered = facts.login().offered();
         if (offered.isEmpty()) {
             // This machine: nobody exchanged keys.
@@ -89,7 +95,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
         return verdict(facts, weak(lists, software), software);
     }
 
-    private static List<String> names(Sshd facts, String keyword) {
+    static List<String> names(Sshd facts, String keyword) {
         return Stream.of(facts.algorithms()
                         .getOrDefault(keyword.toLowerCase(Locale.ROOT), "")
                         .split(","))

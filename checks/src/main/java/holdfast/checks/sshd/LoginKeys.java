@@ -2,34 +2,50 @@ package holdfast.checks.sshd;
 
 import holdfast.probe.Sections;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * The keys that sshd reads, as {@code ssh-keygen -l} tells them: none of them leaves a node.
+ * The keys that sshd reads for any kind of caller, as {@code ssh-keygen -l} reports them.
  *
- * @param files by user, in sshd's order; the user {@code *} for authorities whose certificates open doors, {@code =} for the key by
- *     which this node's root goes to other members
- * @param command what sshd asks for more keys ({@code AuthorizedKeysCommand}); these are not known
- * @param trouble why the keys are not known, though the node could read them
- * @param ofEverybody whether all people were looked at
+ * @param files by user, or by {@link #AUTHORITIES}, {@link #OWN} and {@link #HOST}
+ * @param commands each user's {@code AuthorizedKeysCommand} programs, whose keys are not known
+ * @param logins sshd's settings for each break-glass user from each address of administrators
+ * @param trouble why ssh-keygen did not report the keys
+ * @param ofEverybody whether all accounts with a shell were examined
  */
 record LoginKeys(
-        Map<String, List<KeyFile>> files, Optional<String> command, Optional<String> trouble, boolean ofEverybody) {
+        Map<String, List<KeyFile>> files,
+        Map<String, List<String>> commands,
+        List<Sshd.Caller> logins,
+        Optional<String> trouble,
+        boolean ofEverybody) {
 
+    /** The keys of {@code TrustedUserCAKeys}. */
     static final String AUTHORITIES = "*";
+
+    /** The key that this node's root uses for other members. */
     static final String OWN = "=";
 
-    private static final String SECTION = "keys ";
+    /** The host keys. */
+    static final String HOST = "/";
 
-    /** What becomes of a file when sshd wants to read it. */
+    private static final Pattern FILE = Pattern.compile("file\t/[^\t]*\t(own|shared)\t[a-z]+\t[^\t]+\t[^\t]*");
+    private static final Pattern KEY = Pattern.compile(
+            "key\t\\d{1,5}\tSHA256:\\S+\t(RSA|DSA|(ECDSA|ED25519)(-SK)?)(-CERT)?"
+                    + "\t((command|expired|member|authority|principals|invalid|not-from=\\S+) ?+)*+\t\\d{1,10}\t[^\t]*");
+
+    /** Whether sshd can use a file. */
     enum State {
         READ(""),
-        UNSAFE("sshd does not take the keys, since others may write to "),
+        UNSAFE("sshd ignores its keys, because others may write to "),
         UNREADABLE("it may not read its own keys in "),
         HANGS("the file system hangs below ");
 
@@ -41,92 +57,132 @@ record LoginKeys(
     }
 
     /**
-     * @param path where it really lies
+     * @param path without symbolic links
      * @param isShared whether that is below {@code /etc/pve}
-     * @param state what becomes of it
      * @param culprit the path that the state is about
+     * @param logins the break-glass logins that sshd reads it for, as {@code USER/ADDRESS}
      */
-    record KeyFile(String path, boolean isShared, State state, String culprit, List<LoginKey> keys) {
+    record KeyFile(
+            String path, boolean isShared, State state, String culprit, Set<String> logins, List<LoginKey> keys) {
         KeyFile {
+            logins = Set.copyOf(logins);
             keys = List.copyOf(keys);
+        }
+
+        boolean isReadFor(Sshd.Caller caller) {
+            return logins.contains(caller.user() + "/" + caller.address());
         }
     }
 
     /**
-     * @param type as in {@code RSA} or {@code ED25519}
-     * @param marks {@code command} for a key that starts one command only, {@code expired}, {@code elsewhere} for one that opens nothing to
-     *     where administrators come from, {@code member} for that of a node which is or was a member
+     * @param type such as {@code RSA} or {@code ED25519}
+     * @param marks what its options say: {@code command}, {@code expired}, {@code authority}, {@code principals}, {@code invalid}, and
+     *     {@code not-from=ADDRESS}; and {@code member} for the key of a current or former member
+     * @param line the checksum of its line
      */
-    record LoginKey(int bits, String fingerprint, String type, Set<String> marks, String comment) {
+    record LoginKey(int bits, String fingerprint, String type, Set<String> marks, long line, String comment) {
         LoginKey {
             marks = Set.copyOf(marks);
         }
 
-        /** Whether somebody gets a shell by it: none of sshd's releases that are in use takes DSA unless it is told to. */
-        boolean opensForPeople() {
-            return marks.stream().allMatch(String::isEmpty) && !type.equals("DSA");
+        /** Whether it gives an administrator a shell from every address that administrators use. */
+        boolean givesShell() {
+            return marks.isEmpty() && !type.equals("DSA");
         }
 
-        /** What it lacks in strength (NIST SP 800-57 Part 1: 128 bits of security are 3072 of RSA); empty when it is strong. */
+        /** Empty for a strong key. NIST SP 800-57 Part 1 equates 3072 bits of RSA with 128 bits of security. */
         Optional<String> weakness() {
-            return type.equals("DSA")
+            return type.startsWith("DSA")
                     ? Optional.of("DSA")
-                    : type.equals("RSA") && bits < 3072
+                    : type.startsWith("RSA") && bits < 3072
                             ? Optional.of("RSA of %d bits".formatted(bits))
                             : Optional.empty();
         }
     }
 
-    /** @throws IllegalArgumentException when a part is missing or not understood */
+    /** @throws IllegalArgumentException when a part is missing or not recognized */
     static LoginKeys parse(Sections sections) {
-        Map<String, List<KeyFile>> files = new LinkedHashMap<>();
+        Map<String, List<KeyFile>> files = new HashMap<>();
+        Map<String, List<String>> commands = new HashMap<>();
+        List<Sshd.Caller> logins = new ArrayList<>();
         sections.all().forEach((name, section) -> {
-            if (name.startsWith(SECTION)) {
-                files.put(name.substring(SECTION.length()), files(section.text()));
+            String[] words = name.split(" ");
+            if (words[0].equals("keys")) {
+                List<String> programs = new ArrayList<>();
+                files.put(words[1], files(section.text(), programs));
+                commands.put(words[1], programs.stream().distinct().toList());
+            } else if (words[0].equals("login")) {
+                Sshd.Kind kind = Sshd.Kind.valueOf(words[3]);
+                logins.add(new Sshd.Caller(words[1], words[2], "", kind, Settings.parse(section.text()), List.of()));
             }
         });
+        logins.sort(Comparator.comparing(Sshd.Caller::user)
+                .thenComparing(Sshd.Caller::kind)
+                .thenComparing(Sshd.Caller::address));
+        Sections.Section people = required(sections, "people");
         return new LoginKeys(
                 files,
-                sections.section("elsewhere").map(Sections.Section::text).filter(text -> !text.isEmpty()),
-                sections.section("fingerprints")
-                        .filter(section -> !section.ok())
-                        .map(section -> "ssh-keygen cannot tell the keys: "
-                                + section.text().lines().findFirst().orElse("it says nothing")),
-                sections.section("people")
-                        .orElseThrow(() -> new IllegalArgumentException("the node does not tell whose keys there are"))
-                        .ok());
+                commands,
+                logins,
+                Optional.of(required(sections, "fingerprints"))
+                        .filter(section -> !section.ok() || !section.text().isEmpty())
+                        .map(section -> "ssh-keygen failed: "
+                                + section.text().lines().findFirst().orElse("no output")),
+                people.ok()
+                        && files.containsKey(AUTHORITIES)
+                        && Stream.of(people.text().split(" ")).allMatch(files::containsKey));
     }
 
-    private static List<KeyFile> files(String text) {
+    private static Sections.Section required(Sections sections, String name) {
+        return sections.section(name)
+                .orElseThrow(() -> new IllegalArgumentException("the section '%s' is missing".formatted(name)));
+    }
+
+    private static List<KeyFile> files(String text, List<String> commands) {
         List<KeyFile> files = new ArrayList<>();
-        for (String line : text.lines().filter(line -> !line.isBlank()).toList()) {
-            String[] field = line.split("\t", -1);
-            switch (field[0]) {
-                case "file" ->
-                    files.add(new KeyFile(
-                            field[1],
-                            field[2].equals("shared"),
-                            State.valueOf(field[3].toUpperCase(Locale.ROOT)),
-                            field[4],
-                            List.of()));
-                case "key" -> {
-                    KeyFile file = files.removeLast();
-                    List<LoginKey> keys = new ArrayList<>(file.keys());
-                    keys.add(new LoginKey(
-                            Integer.parseInt(field[1]),
-                            field[2],
-                            field[3],
-                            Set.copyOf(List.of(field[4].split(" "))),
-                            field[5].equals("-") ? "" : field[5].strip()));
-                    files.add(new KeyFile(file.path(), file.isShared(), file.state(), file.culprit(), keys));
-                }
-                default -> throw new IllegalArgumentException("a word about keys is not known: " + field[0]);
+        List<LoginKey> keys = new ArrayList<>();
+        // Backwards, because a file's keys follow it. Sections drops the tab before an empty last field.
+        for (String line :
+                text.isEmpty() ? List.<String>of() : List.of(text.split("\n")).reversed()) {
+            String[] field = (line + "\t").split("\t", -1);
+            if (KEY.matcher(line).matches() || KEY.matcher(line + "\t").matches()) {
+                keys.add(new LoginKey(
+                        Integer.parseInt(field[1]),
+                        field[2],
+                        field[3],
+                        words(field[4]),
+                        Long.parseLong(field[5]),
+                        field[6].equals("-") ? "" : field[6].strip()));
+            } else if (FILE.matcher(line).matches() || FILE.matcher(line + "\t").matches()) {
+                files.add(new KeyFile(
+                        field[1],
+                        field[2].equals("shared"),
+                        State.valueOf(field[3].toUpperCase(Locale.ROOT)),
+                        field[4],
+                        words(field[5]),
+                        keys.reversed()));
+                keys.clear();
+            } else if (field[0].equals("command")) {
+                commands.add(field[1]);
+            } else if (!line.isEmpty()) {
+                throw new IllegalArgumentException("unrecognized line about keys: " + line);
             }
         }
-        return List.copyOf(files);
+        if (!keys.isEmpty()) {
+            throw new IllegalArgumentException("keys without a file");
+        }
+        return List.copyOf(files.reversed());
+    }
+
+    private static Set<String> words(String text) {
+        return text.isEmpty() ? Set.of() : Set.copyOf(List.of(text.split(" ")));
     }
 
     List<KeyFile> of(String user) {
         return files.getOrDefault(user, List.of());
+    }
+
+    List<String> commands(String user) {
+        return commands.getOrDefault(user, List.of());
     }
 }

@@ -1,30 +1,34 @@
 package holdfast.checks.sshd;
 
 import holdfast.change.Edit;
-import holdfast.text.PublicKeys;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Takes keys out of a file such as {@code authorized_keys}; every other line stays as it is. */
-record RemoveKeys(List<String> fingerprints) implements Edit {
+/**
+ * Removes the lines in which {@code ssh-keygen} found these keys from a file such as {@code authorized_keys}.
+ *
+ * @param lines their checksums, as {@code key-files.pl} computes them
+ */
+record RemoveKeys(List<String> fingerprints, Set<Long> lines) implements Edit {
 
     RemoveKeys {
         fingerprints = List.copyOf(fingerprints);
+        lines = Set.copyOf(lines);
     }
 
     @Override
     public String apply(Optional<String> current) {
-        return lines(current.orElse("")).stream()
-                .filter(line -> PublicKeys.fingerprint(line)
-                        .filter(fingerprints::contains)
-                        .isEmpty())
+        return Stream.of(current.orElse("").split("(?<=\n)"))
+                .filter(line -> !lines.contains(checksum(line)))
                 .collect(Collectors.joining());
     }
 
-    /** With their ends. */
-    private static List<String> lines(String text) {
-        return text.isEmpty() ? List.of() : List.of(text.split("(?<=\n)"));
+    /** Of printable ASCII only, so that the file's encoding does not matter. */
+    private static long checksum(String line) {
+        return Integer.toUnsignedLong(line.replaceAll("[^!-~]", "").hashCode());
     }
 
     @Override

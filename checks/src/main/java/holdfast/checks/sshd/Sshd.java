@@ -4,6 +4,7 @@ import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.policy.RootLogin;
 import holdfast.probe.LoginUsed;
+import holdfast.probe.Partial;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -13,7 +14,6 @@ import holdfast.text.Cidr;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -47,7 +47,8 @@ record Sshd(
         Optional<String> unread,
         boolean socketActivated,
         LoginUsed login,
-        LoginKeys keys) {
+        LoginKeys keys)
+        implements Partial {
 
     private static final String LIKE = "like ";
 
@@ -58,6 +59,14 @@ record Sshd(
         callers = List.copyOf(callers);
         algorithms = Map.copyOf(algorithms);
         peerNetworks = List.copyOf(peerNetworks);
+    }
+
+    @Override
+    public List<String> unrecognized() {
+        return Stream.concat(
+                        callers.stream().map(Caller::settings).distinct().flatMap(Settings::unrecognized),
+                        written.unrecognized().stream())
+                .toList();
     }
 
     /** Whether a caller is a member of the cluster, or comes from a network that members use. */
@@ -188,8 +197,9 @@ record Sshd(
      * Finds out on the node who the peers are, which addresses and users the Match blocks name, and asks sshd about each
      * kind of caller that they tell apart. Without any Match block one answer holds for all. Then it reads whose keys sshd takes.
      */
-    private static final String SCRIPT =
-            ScriptFile.beside(Sshd.class, "effective.pl") + ScriptFile.beside(Sshd.class, "keys.pl");
+    private static final String SCRIPT = Stream.of("key-files.pl", "effective.pl", "keys.pl")
+            .map(name -> ScriptFile.beside(Sshd.class, name))
+            .collect(Collectors.joining());
 
     /** The settings that checks ask for: of these the lines of the files are read, and sshd's answers. */
     static final List<String> KEYWORDS = List.of(
@@ -216,7 +226,7 @@ record Sshd(
         Written written = Written.parse(
                 sections.section("written").map(Sections.Section::text).orElse(""));
         boolean match = sections.section("match")
-                .map(section -> section.text().strip().equals("yes"))
+                .map(section -> !section.text().isBlank() || written.hasMatch())
                 .orElse(true);
         Map<String, Kind> addresses = new LinkedHashMap<>();
         for (String entry : sections.section("addresses")
@@ -227,6 +237,8 @@ record Sshd(
             String[] parts = entry.split("/", 2);
             if (parts.length == 2) {
                 addresses.put(parts[1], Kind.valueOf(parts[0]));
+            } else {
+                return Reading.unknown("not an address of a caller: %s", entry);
             }
         }
         List<String> rootGroups = sections.section("root-groups")
@@ -241,13 +253,11 @@ record Sshd(
             if (words.length < 3 || !words[0].equals("ask")) {
                 return;
             }
-            Map<String, String> settings = settings(answer(sections, section.text()));
+            Map<String, String> settings = Settings.parse(answer(sections, section.text()));
             String to = words.length < 4 || words[3].equals(here) ? "" : words[3].replaceFirst("/(\\d+)$", " port $1");
             if (match) {
-                Kind kind = addresses.get(words[2]);
-                if (kind != null) {
-                    callers.add(new Caller(words[1], words[2], to, kind, settings, rootGroups));
-                }
+                Kind kind = addresses.getOrDefault(words[2], Kind.MATCH);
+                callers.add(new Caller(words[1], words[2], to, kind, settings, rootGroups));
             } else {
                 // sshd has no Match block: what it says of one caller it says of all.
                 addresses.forEach((address, kind) -> {
@@ -266,7 +276,7 @@ record Sshd(
         return Reading.known(new Sshd(
                 callers,
                 sections.section("algorithms")
-                        .map(section -> settings(section.text()))
+                        .map(section -> Settings.parse(section.text()))
                         .orElse(Map.of()),
                 written,
                 sections.section("missing-peers")
@@ -318,6 +328,13 @@ record Sshd(
                 keys);
     }
 
+    /** A pass holds only for the server that was asked. */
+    Verdict ofOnlyServer(Verdict verdict) {
+        return verdict instanceof Verdict.Pass && otherServer.isPresent()
+                ? Verdict.unknown("%s", otherServer.get())
+                : verdict;
+    }
+
     /** What a verdict on the files is worth while the daemon has not read them. */
     Verdict inForce(Verdict written) {
         if (unread.isEmpty() || written instanceof Verdict.Unknown) {
@@ -339,17 +356,6 @@ record Sshd(
     /** Where this run comes from, as sshd sees it; empty where it did not come over SSH. */
     Optional<Caller> client() {
         return callers.stream().filter(caller -> caller.kind() == Kind.CLIENT).findFirst();
-    }
-
-    private static Map<String, String> settings(String text) {
-        Map<String, String> settings = new HashMap<>();
-        text.lines().forEach(line -> {
-            String[] pair = line.strip().split(" ", 2);
-            // Lists such as allowusers repeat their keyword.
-            settings.merge(
-                    pair[0].toLowerCase(Locale.ROOT), pair.length > 1 ? pair[1] : "", (one, more) -> one + " " + more);
-        });
-        return Map.copyOf(settings);
     }
 
     /** Evidence: the effective settings of some callers, one line each, and none that another check is about. */

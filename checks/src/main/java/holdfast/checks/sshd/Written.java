@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The lines of sshd's files that matter, in reading order: they explain a verdict, they do not make one.
@@ -14,11 +15,29 @@ import java.util.Optional;
  * @param main the file that sshd begins with
  * @param lines every setting with the Match block it stands in
  * @param include where the main file reads its drop-ins; empty when it does not
+ * @param matches the Match lines
  */
-record Written(String main, List<Line> lines, Optional<Line> include) {
+record Written(String main, List<Line> lines, Optional<Line> include, List<Line> matches) {
+
+    /** The criteria that the probe finds a caller for. */
+    private static final Pattern CRITERIA =
+            Pattern.compile("(?i)all|(?:(?:user|group|host|address|localaddress|localport)[\\s=]+\\S+\\s*+)++");
 
     Written {
         lines = List.copyOf(lines);
+        matches = List.copyOf(matches);
+    }
+
+    boolean hasMatch() {
+        return !matches.isEmpty();
+    }
+
+    /** Match blocks that sshd was not asked about, such as those for a routing domain. */
+    List<String> unrecognized() {
+        return matches.stream()
+                .filter(line -> !CRITERIA.matcher(line.value()).matches())
+                .map(line -> "%s: Match %s".formatted(line.place(), line.value()))
+                .toList();
     }
 
     /**
@@ -34,6 +53,7 @@ record Written(String main, List<Line> lines, Optional<Line> include) {
 
     static Written parse(String text) {
         List<Line> lines = new ArrayList<>();
+        List<Line> blocks = new ArrayList<>();
         Optional<Line> include = Optional.empty();
         // A Match block ends with the file it stands in; an Include inside one inherits its condition.
         Deque<String> files = new ArrayDeque<>();
@@ -67,6 +87,7 @@ record Written(String main, List<Line> lines, Optional<Line> include) {
             Line line = new Line(file, Integer.parseInt(columns[1]), keyword, value, match);
             if (keyword.equals("match")) {
                 match = value;
+                blocks.add(line);
             } else if (keyword.equals("include")) {
                 if (files.size() == 1 && include.isEmpty() && value.contains("sshd_config.d")) {
                     include = Optional.of(line);
@@ -75,7 +96,7 @@ record Written(String main, List<Line> lines, Optional<Line> include) {
                 lines.add(line);
             }
         }
-        return new Written(main, lines, include);
+        return new Written(main, lines, include, blocks);
     }
 
     /**

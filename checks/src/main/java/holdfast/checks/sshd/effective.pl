@@ -42,7 +42,7 @@ if (@others) {
 section("others", join "", map { "pid $_, " . title($_) . "\n" } @others);
 
 # The lines that matter, in the order in which sshd reads them, with the files that it includes.
-my @written;
+my (@written, $after_match, $keys_in_match, $quoted_key_files);
 walk($main, 0) or give_up("$main, or a file that it includes, cannot be read");
 section("written", join "\n", map { join "\t", @$_ } @written);
 sub walk {
@@ -56,6 +56,9 @@ sub walk {
         my $key = lc $line;
         $key =~ s/^"//;
         $key =~ s/[ \t="].*//s;
+        $after_match ||= $key eq "match";
+        $keys_in_match ||= $after_match && $key =~ /^(?:authorizedkeys(?:file|command)|trustedusercakeys)$/;
+        $quoted_key_files ||= $key eq "authorizedkeysfile" && $line =~ /["'\\]/;
         next unless $key =~ /^(?:$keywords|$algorithms|match|include)$/;
         $line =~ s/^"?[A-Za-z0-9]+"?[ \t]*=?[ \t]*//;
         push @written, [$file, $number, "$key $line"];
@@ -81,7 +84,7 @@ sub words {
 sub files {
     my @found = ("");
     for my $name (split m{/+}, substr($_[0], 1)) {
-        if ($name !~ /[*?[]/) { $_ .= "/$name" for @found; next }
+        if ($name !~ /[*?[\\]/) { $_ .= "/$name" for @found; next }
         my $wanted = wild($name);
         my @deeper;
         for my $folder (@found) {
@@ -95,10 +98,10 @@ sub files {
 sub wild {
     my ($pattern) = @_;
     my $regex = "";
-    while ($pattern =~ /\G(?:\[([!^]?)(\]?[^]]*)\]|(.))/gs) {
+    while ($pattern =~ /\G(?:\[([!^]?)(\]?(?:\[:[a-z]+:\]|[^]])*)\]|(\\?.))/gs) {
         my ($not, $set, $one) = ($1, $2, $3);
-        if (defined $one) { $regex .= $one eq "*" ? ".*" : $one eq "?" ? "." : quotemeta $one; next }
-        $set =~ s/([\\\[\]^])/\\$1/g;
+        if (defined $one) { $regex .= $one eq "*" ? ".*" : $one eq "?" ? "." : quotemeta substr $one, -1; next }
+        $set =~ s/(\[:[a-z]+:\])|([\\\[\]^])/$1 \/\/ "\\$2"/ge;
         $regex .= "[" . ($not ? "^" : "") . "$set]";
     }
     return qr/^$regex\z/s;
@@ -277,6 +280,7 @@ if (@matches) {
     if ("@matches" =~ /local(?:port|address)/i) {
         my %ports = map { s/.*://r => 1 } $general =~ /^(?:port|listenaddress) (\S+)$/mg;
         my @ours = "@matches" =~ /localaddress/i ? (output("ip", "-o", "addr", "show"))[0] =~ /^\d+: (?!lo\b)\S+\s+\S+\s+([0-9a-fA-F.:]+)/mg : $laddr;
+        push @ours, "@matches" =~ /localaddress\W+(?:\S*,)?(?:127\.|::1\b)/i ? ("127.0.0.1", "::1") : ();
         @locals = map { my $own = $_; map { "$own/$_" } sort keys %ports ? sort keys %ports : $lport } @ours;
     }
     # Where a directory has some of them, its answer is needed: the files alone would leave out whom a pattern means.

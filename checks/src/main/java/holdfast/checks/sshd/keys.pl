@@ -1,8 +1,8 @@
 
-# Which keys open the doors of root, of those who must always get in, and of everybody who has a shell. Given: effective.pl.
-# No key leaves the node, only what ssh-keygen says of it.
+# Lists the host keys, and the keys that sshd accepts for root, the break-glass users and every account with a shell.
+# Requires effective.pl and key-files.pl. Only fingerprints leave the node.
 
-# A directory of users that is down, or /etc/pve with root's keys, may let a question wait for ever.
+# A directory service that is down, or a hung /etc/pve, does not respond.
 $patience = 4;
 my %glass = map { $_ => 1 } split ' ', $glass;
 my ($rows, $whole) = rows_of("passwd");
@@ -12,136 +12,131 @@ for my $user (grep { !$rows{$_} } keys %glass) {
     $rows{$user} = $row =~ s/\n.*//sr unless $status;
 }
 my @people = grep { $_ eq "root" || $glass{$_} || $rows{$_} !~ m{/(?:nologin|false|sync)$} } sort keys %rows;
-section("people", scalar(@people), $whole && @people <= 200 ? 0 : 1);
+section("people", "@people", $whole && @people <= 200 ? 0 : 1);
 $#people = 199 if @people > 200;
 
-my @here = map { (split /@/, $_->[1])[0] } grep { $_->[0] =~ /^(?:ADMIN|CLIENT)$/ } @addresses;
+# Where administrators log in from.
+my @origins = ((@connection >= 4 ? [$connection[0], "CLIENT"] : ()), map { [$_, "ADMIN"] } split ' ', $admins);
+@origins = [(split ' ', $outside)[0], "OUTSIDE"] unless @origins;
+my @sources = map { $_->[0] } @origins;
+my $login_keywords = "$keywords|pubkeyacceptedalgorithms|pubkeyacceptedkeytypes|requiredrsasize|maxsessions|refuseconnection|chrootdirectory|revokedkeys";
+# OpenSSH 10.0 introduced both this keyword and wildcards in AuthorizedKeysFile.
+my $wildcards = $general =~ /^sshdauthpath /m;
 
-# What sshd does for somebody who comes from where others come from.
 sub settings_of {
-    my ($user) = @_;
-    return $general unless @matches;
-    my $kind = seen_as($user, $addresses[0][1], $locals[0]);
-    my ($from, $host) = split /@/, $addresses[0][1], 2;
-    return $said{$kind} //= $answers{$kind} // effective($user, $host // $from, $from, split(m{/}, $locals[0], 2));
+    my ($user, $address, $own) = @_;
+    my $kind = seen_as(@_);
+    give_up("more than 800 kinds of callers to ask about") if keys %said > 800;
+    my ($from, $host) = split /@/, $address, 2;
+    return @matches ? $said{$kind} //= $answers{$kind} // effective($user, $host // $from, $from, split(m{/}, $own, 2)) : $general;
+}
+sub setting { return $_[0] =~ /^$_[1] (?!none$)(.*)$/m ? $1 : () }
+sub expanded {
+    my ($name, $user) = @_;
+    my ($uid, $home) = (split /:/, $rows{$user}, -1)[2, 5];
+    $name =~ s/%([%huU])/{ "%" => "%", h => $home, u => $user, U => $uid }->{$1}/ge;
+    return $name =~ m{^/} ? $name : "$home/$name";
 }
 
-# Each file with whom it is for.
-my (@files, %authorities, %commands);
+# Each file with its owner: a user, "*" for certificate authorities, "=" for the key that this node's root uses.
+my (@files, %file, %told);
+sub wanted {
+    my ($owner, $path, $login, @access) = @_;
+    push @files, $file{"$owner $path"} = { owner => $owner, path => $path, access => \@access, logins => {} } unless $file{"$owner $path"};
+    $file{"$owner $path"}{logins}{$login} = 1 if $login;
+}
+# $login is "USER/ADDRESS" where the answer is for a break-glass login.
+sub want_files {
+    my ($user, $answer, $login) = @_;
+    my ($uid, $gid, $home) = (split /:/, $rows{$user}, -1)[2, 3, 5];
+    my @names = map { split ' ' } setting($answer, "authorizedkeysfile");
+    # sshd -T does not quote names that contain blanks.
+    @names = map { my $first = $_; map { "@names[$first .. $_]" } $first .. $#names } 0 .. $#names if $quoted_key_files;
+    wanted($user, expanded($_, $user), $login, $home, $uid, $gid, $answer =~ /^strictmodes yes$/m ? 1 : 0) for grep { $_ ne "none" } @names;
+    wanted("*", $_, $login, $_, 0, 0, 0) for setting($answer, "trustedusercakeys");
+    # Its arguments may contain a password.
+    $told{$user} .= "command\t$_\n" for map { s/\s.*//r } setting($answer, "authorizedkeyscommand");
+}
+sub principals {
+    my ($user, $answer) = @_;
+    my ($file) = setting($answer, "authorizedprincipalsfile");
+    return setting($answer, "authorizedprincipalscommand") ? () : $user unless defined $file;
+    return unless setting($answer, "trustedusercakeys");
+    return (output(sub { print slurp(expanded($file, $user)) // "" }))[0] =~ /^[ \t]*([^\s#]\S*)[ \t]*$/mg;
+}
+my $entrance = $laddr eq "" ? $locals[0] : "$laddr/$lport";
 for my $user (@people) {
-    my (undef, undef, $uid, $gid, undef, $home) = split /:/, $rows{$user}, -1;
-    my $answer = settings_of($user);
-    my $strict = $answer =~ /^strictmodes yes$/m;
-    $authorities{$_} = 1 for $answer =~ /^trustedusercakeys (?!none$)(.*)$/mg;
-    # Its arguments may hold a password.
-    $commands{$_} = 1 for $answer =~ /^(authorizedkeyscommand (?!none$)\S+)/mg;
-    for my $file (grep { $_ ne "none" } split ' ', ($answer =~ /^authorizedkeysfile (.*)$/m)[0] // "") {
-        $file =~ s/%([%huU])/{ "%" => "%", h => $home, u => $user, U => $uid }->{$1}/ge;
-        push @files, [$user, $file =~ m{^/} ? $file : "$home/$file", $home, $uid, $gid, $strict];
+    for my $origin ($glass{$user} ? @origins : ()) {
+        my $address = $origin->[0];
+        my $answer = settings_of($user, $address, $entrance);
+        want_files($user, $answer, "$user/$address");
+        my @programs = $answer =~ /^((?:forcecommand|authorized(?:keys|principals)command) \S+)/mg;
+        my @revoked = map { "revokedkeyschanged " . ((stat)[10] // 0) } setting($answer, "revokedkeys");
+        section("login $user @$origin", join "\n", $answer =~ /^((?:$login_keywords) .*)$/mg, @programs, @revoked, map { "principals $_" } principals($user, $answer));
     }
+    # Unless a Match block can change the files, one caller stands for all.
+    my @callers = $keys_in_match ? map { my $address = $_->[1]; map { [$address, $_] } @locals } @addresses : [$addresses[0][1], $locals[0]];
+    my %done;
+    want_files($user, $_, "") for grep { !$done{$_}++ } map { settings_of($user, @$_) } @callers;
 }
-# Whoever shows a certificate of these gets in as anybody whom it names.
-push @files, map { ["*", $_, $_, 0, 0, 0] } sort keys %authorities;
-# By which this node's root goes to the other members.
-push @files, ["=", "/root/.ssh/id_rsa.pub", "/root", 0, 0, 0];
-# One process reads them all; where one hangs, another goes on behind it.
-my (%told, @blobs);
+wanted("=", "/root/.ssh/id_rsa.pub", "", "/root", 0, 0, 0);
+
+sub described {
+    my ($wanted) = @_;
+    my (undef, $uid, $gid) = @{$wanted->{access}};
+    my $logins = join " ", sort keys %{$wanted->{logins}};
+    my $said = "";
+    for my $file ($wildcards && $wanted->{owner} !~ /^[*=]$/ && $wanted->{path} =~ /[*?[\\]/ ? files($wanted->{path}) : $wanted->{path}) {
+        my $text = key_file_text($file, $uid, $gid);
+        next if defined $text && $text eq "";
+        my $real = real_path($file);
+        my $state = defined $text ? key_file_state($file, @{$wanted->{access}}) : "unreadable\t$file";
+        # A user chooses the names that a wildcard matches.
+        ($real, $state) = ($real =~ tr/\t\n\r/?/r, "unreadable\t-") if "$file$real" =~ /[\t\n\r]/;
+        $said .= "file\t$real\t" . ($real =~ m{^/etc/pve/} ? "shared" : "own") . "\t$state\t$logins\n";
+        for my $line ($state eq "unreadable\t-" ? () : split /\n/, $text // "") {
+            for (key_candidates($line)) {
+                my ($options, $key, $comment) = @$_;
+                my @marks = key_marks($options, @sources);
+                push @marks, "member" if $comment =~ /^root\@([A-Za-z0-9-]+)/ && -d "/etc/pve/nodes/$1";
+                $said .= join("\t", "key", $key, "@marks", line_checksum($line), substr($comment =~ tr/\t\r/  /r, 0, 200) || "-") . "\n";
+            }
+        }
+    }
+    return $said;
+}
+# One process reads all files. If it hangs on one, another continues with the next.
 for (my $next = 0; $next < @files;) {
-    my ($keys, $hangs) = output(sub { $| = 1; print keys_in(@$_[1 .. 5]), "\0" for @files[$next .. $#files] });
-    $told{$files[$next++][0]} .= $1 while $keys =~ /([^\0]*)\0/g;
-    last unless $hangs;
-    $told{$files[$next][0]} .= "file\t$files[$next][1]\town\thangs\t$files[$next][1]\n" if $next < @files;
-    $next++;
+    my ($keys, $hangs) = output(sub { $| = 1; print described($_), "\0" for @files[$next .. $#files] });
+    $told{$files[$next++]{owner}} .= $1 while $keys =~ /([^\0]*)\0/g;
+    last unless $hangs && $next < @files;
+    my $file = $files[$next++];
+    $told{$file->{owner}} .= "file\t$file->{path}\town\thangs\t$file->{path}\t@{[sort keys %{$file->{logins}}]}\n";
 }
-# One ssh-keygen for all keys; in its answer the place of each stands for its comment.
-for (values %told) { s/^(key\t[^\t]*\t)([^\t]*)\t/push @blobs, $2; "$1$#blobs\t"/gme }
-my %prints;
-if (@blobs) {
-    my ($answer, $failed) = output(\&fingerprints);
-    $prints{$3} = "$1\t$2\t$4" while $answer =~ /^(\d+) (SHA256:\S+) (\d+) \((\S+)\)$/mg;
-    section("fingerprints", $answer, %prints ? 0 : 1);
+# "/" cannot be a user's name.
+for my $file (grep { -e } $general =~ /^hostkey (.*)$/mg) {
+    my ($key) = eval { public_host_key($file) };
+    $told{"/"} .= "file\t$file\town\t" . (defined $key ? "read\t-\t\nkey\t$key\t\t0\t-\n" : "unreadable\t$file\t\n");
 }
+
+# One ssh-keygen for all keys. Each key's comment is its index.
+my (@blobs, %prints);
+s/^key\t([^\t]*)\t/push @blobs, $1; "key\t$#blobs\t"/gme for values %told;
+my ($answer, $failed) = @blobs ? output(\&fingerprints) : ("", 0);
+$prints{$3} = "$1\t$2\t$4" while $answer =~ /^(\d+) (SHA256:\S+) (\d+) \((\S+)\)$/mg;
+my $rest = $answer =~ s/^\d+ SHA256:\S+ \d+ \(\S+\)\n|^\(stdin\) is not a public key file\.\s*//mgr;
+section("fingerprints", $rest, $rest ne "" || ($failed && $answer !~ /is not a public key file/) ? 1 : 0);
 sub fingerprints {
     pipe(my $in, my $out) or die "no pipe: $!\n";
     my $writer = fork() // die "no process: $!\n";
     if (!$writer) { close($in); print {$out} map { "$blobs[$_] $_\n" } 0 .. $#blobs; exit 0 }
     close($out);
     open(STDIN, "<&", $in);
-    exec "ssh-keygen", "-lf", "-";
+    exec "ssh-keygen", "-lf", "-" or die "ssh-keygen: $!\n";
 }
-for my $user (sort keys %told) {
-    my $said = $told{$user};
-    # sshd cannot use what ssh-keygen does not understand.
-    $said =~ s/^key\t([^\t]*)\t(\d+)\t(.*)\n/defined $prints{$2} ? "key\t$prints{$2}\t$1\t$3\n" : ""/gme;
-    section("keys $user", $said);
+for my $owner (sort keys %{{ %told, map { $_ => 1 } @people, "*", "/" }}) {
+    # sshd cannot use a key that ssh-keygen rejects.
+    section("keys $owner", ($told{$owner} // "") =~ s/^key\t(\d+)\t(.*)\n/defined $prints{$1} ? "key\t$prints{$1}\t$2\n" : ""/gmer);
 }
-section("elsewhere", join "\n", sort keys %commands);
 clocks();
 section("finished");
-
-# The keys of a file, and what keeps sshd from taking them.
-sub keys_in {
-    my ($file, $home, $uid, $gid, $strict) = @_;
-    # sshd takes regular files only, too; and a user's own file is a stranger's.
-    if (-e $file) {
-        return "" unless -f _;
-        return "file\t$file\town\tunreadable\t$file\n" if -s _ > 1_000_000;
-    }
-    my $text = slurp($file);
-    if (!defined $text) {
-        # No such file, or no directory on the way there.
-        return "" if $! == 2 || $! == 20;
-        # On a share of somebody else's even root may be nobody.
-        $) = "$gid $gid";
-        $> = $uid;
-        $text = slurp($file) if -f $file && -s _ <= 1_000_000;
-        $> = 0;
-        $) = "0 0";
-        return "file\t$file\town\tunreadable\t$file\n" unless defined $text;
-    }
-    $text =~ tr/\0//d;
-    my $real = readlink($file) // $file;
-    $real = $file =~ s{[^/]*$}{}r . $real unless $real =~ m{^/};
-    my $state = "read\t-";
-    for (my $path = $file; $path =~ m{^/}; $path =~ s{/[^/]*$}{}) {
-        my @at = stat $path or last;
-        if ($strict && !trusted($uid, @at[2, 4, 5])) { $state = "unsafe\t$path"; last }
-        if ($uid != 0 && !open_to($uid, $gid, $path eq $file ? 4 : 1, @at[2, 4, 5])) { $state = "unreadable\t$file"; last }
-        last if $path eq $home;
-    }
-    my $said = "file\t$real\t" . ($real =~ m{^/etc/pve/} ? "shared" : "own") . "\t$state\n";
-    my ($second, $minute, $hour, $day, $month, $year) = localtime;
-    my $now = sprintf "%04d%02d%02d%02d%02d%02d", $year + 1900, $month + 1, $day, $hour, $minute, $second;
-    for (split /\n/, $text) {
-        # Options end at the first blank outside of quotes (openssh, sshkey_advance_past_options).
-        my ($options, $type, $blob, $comment) = /^[ \t]*(?!\#)((?:(?>\\"|"(?>\\"|[^"])*"|[^ \t"])++[ \t]+)??)((?:ssh|ecdsa|sk)-[A-Za-z0-9\@.-]+)[ \t]+([^ \t]+)[ \t]*(.*)/ or next;
-        $blob =~ s/\s//g;
-        next unless $blob =~ m{^AAAA[A-Za-z0-9+/=]+$};
-        my ($until) = $options =~ /\bexpiry-time="(\d{8,14})/i;
-        my ($sources) = $options =~ /\bfrom="([^"]*)"/i;
-        my @marks = ($options =~ /\bcommand=/i ? "command" : (), $until && $until . "0" x (14 - length $until) le $now ? "expired" : ());
-        # A key for other places than those that administrators come from.
-        push @marks, "elsewhere" if defined $sources && @here && !grep { listed($sources, $_, 1) } @here;
-        push @marks, "member" if $comment =~ /^root\@([A-Za-z0-9-]+)/ && -d "/etc/pve/nodes/$1";
-        $comment =~ tr/\t\r/  /;
-        $said .= "key\t@marks\t$type $blob\t" . ($comment eq "" ? "-" : substr $comment, 0, 200) . "\n";
-    }
-    return $said;
-}
-sub open_to {
-    my ($uid, $gid, $bit, $mode, $owner, $group) = @_;
-    return ($owner == $uid ? $mode >> 6 : $group == $gid ? $mode >> 3 : $mode | $mode >> 3) & $bit;
-}
-# What StrictModes asks of a file and the directories above it: nobody else may write there. A group of its owner alone may, in Debian's
-# OpenSSH (openssh, debian/patches/user-group-modes.patch).
-sub trusted {
-    my ($uid, $mode, $owner, $group) = @_;
-    return 0 if ($owner != 0 && $owner != $uid) || $mode & 002;
-    return 1 unless $mode & 020;
-    my $name = getpwuid($owner) // return 0;
-    my @members = split ' ', (getgrgid($group))[3] // return 0;
-    my $primary = 0;
-    setpwent;
-    while (my @user = getpwent) { if ($user[3] == $group) { return 0 if $user[2] != $uid; $primary = 1 } }
-    return @members ? "@members" eq $name : $primary;
-}

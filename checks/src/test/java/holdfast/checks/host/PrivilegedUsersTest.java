@@ -9,21 +9,44 @@ import holdfast.change.Change;
 import holdfast.check.Severity;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class PrivilegedUsersTest {
 
-    private static final String ROOT = "root\t0\t1\tset\t0\t0\tnone\t\t\t\t-1";
-    private static final String OPS = "ops\t1000\t1\tlocked\t0\t0\tfree\t\t\t\t-1";
-    private static final String ANNA = "anna\t1001\t1\tset\t0\t0\tasked\t\t\t\t20800";
+    /** An account's line, and after "|" each of its sudo rules. */
+    private static final String ROOT = "root;0;/bin/bash;set;0;0;1;;;;-1";
+
+    private static final String OPS = "ops;1000;/bin/bash;locked;0;0;0;;;;-1|root;-;shell;ALL";
+    private static final String ANNA = "anna;1001;/bin/bash;set;0;0;0;;;;20800|root;anna;shell;ALL";
+    private static final String USER = "eve;1002;/bin/bash;set;0;0;0;;;;-1|";
 
     private static FakeSource says(int exit, String... accounts) {
+        List<String> lines = new ArrayList<>();
+        List<String> names = new ArrayList<>();
+        List<String> rules = new ArrayList<>();
+        for (String account : accounts) {
+            List<String> parts = List.of(account.replace(';', '\t').split("\\|"));
+            lines.add(parts.getFirst());
+            names.add(account.split(";")[0]);
+            parts.stream().skip(1).forEach(rule -> rules.add(names.getLast() + "\t" + rule));
+        }
         return new FakeSource()
                 .answers(
                         "accounts",
-                        section("silent", "") + section("accounts", String.join("\n", accounts), exit) + finished());
+                        section("silent", "")
+                                + section("pam", "")
+                                + section("nologin", "")
+                                + section("accounts", String.join("\n", lines), exit)
+                                + finished())
+                .answers(
+                        "accounts.sudo",
+                        section("answered", String.join(" ", names))
+                                + section("rules", String.join("\n", rules))
+                                + finished());
     }
 
     private static CheckBench on(String... accounts) {
@@ -60,24 +83,47 @@ final class PrivilegedUsersTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            toor;0;1;set;0;0;none;;;;-1                | HIGH     | toor has root's number 0
-            anna;1001;1;empty;0;0;none;;;;-1           | HIGH     | anna has an empty password
-            root;0;1;empty;0;0;none;;;;-1              | CRITICAL | root has an empty password
-            root;0;1;set;0;0;none;anna otto;;;-1       | MEDIUM   | root has the same password as anna, otto
-            ci;1001;0;locked;0;0;none;;docker disk;;-1 | MEDIUM   | ci is in the group docker, disk, which is as good as root
+            toor;0;/bin/sh;set;0;0;1;;;;-1            | HIGH     | toor has root's user id 0
+            anna;1001;/bin/sh;empty;0;0;0;;;;-1       | HIGH     | anna has an empty password
+            root;0;/bin/sh;empty;0;0;1;;;;-1          | CRITICAL | root has an empty password
+            root;0;/bin/sh;set;0;0;1;anna otto;;;-1   | MEDIUM   | root has the same password as anna, otto
+            ci;1001;;locked;1;0;1;;docker disk;;-1    | MEDIUM   | ci is in the group docker, disk, which is equivalent to root
             """)
     void eachWayToRootIsNamed(String account, Severity severity, String why) {
-        on(account.replace(';', '\t')).failsAs(severity, why);
+        on(account).failsAs(severity, why);
+    }
+
+    @Test
+    void sudoCommandCountsUnlessItIsExempt() {
+        on(ROOT, USER + "root;-;command;/usr/bin/pvesh|root;-;harmless;/usr/bin/id")
+                .fails("eve has sudo rules that count as root access: /usr/bin/pvesh")
+                .advising("host.accepted_sudo_commands");
+        on(ROOT, USER + "root;-;harmless;/usr/bin/id|root;-;packaged;/usr/sbin/nvme|root;-;accepted;/opt/x")
+                .passes();
+    }
+
+    @Test
+    void sudoAsAnotherUserCountsWhereThatUserHasRootAccess() {
+        on(ROOT, OPS, USER + "ops;-;command;ALL").fails("ALL as ops");
+        on(ROOT, OPS, USER + "www-data;-;command;ALL").passes();
+    }
+
+    @Test
+    void fixNeverExpiresASystemAccount() {
+        on(ROOT, ANNA, "monitor;1003;;locked;0;0;1;;;;-1|root;-;shell;ALL")
+                .under("host: { root_users: [otto] }")
+                .showing("monitor can become root with sudo, without a password")
+                .refusesToMend("monitor is a system account");
     }
 
     @Test
     void anAccountThatHasExpiredOpensNothing() {
-        on(ROOT, ANNA.replace("set\t0", "set\t1")).passes();
+        on(ROOT, ANNA.replace("set;0", "set;1")).passes();
     }
 
     @Test
     void aPasswordIsForItsOwnerToChoose() {
-        on("anna\t1001\t1\tempty\t0\t0\tnone\t\t\t\t-1")
+        on("anna;1001;/bin/sh;empty;0;0;0;;;;-1")
                 .refusesToMend("a password is for its owner to choose")
                 .advising("passwd 'anna'");
     }
@@ -86,13 +132,13 @@ final class PrivilegedUsersTest {
     void aDirectorysUserIsLockedWhereHeIsKept() {
         on(ROOT, ANNA.replace("set", "unknown"))
                 .under("host: { root_users: [otto] }")
-                .refusesToMend("anna is no account of this node");
+                .refusesToMend("anna is not a local account");
     }
 
     @Test
     void whatNobodyAnsweredIsUnknownAndHidesNoFailure() {
-        on(ROOT, ANNA.replace("asked", "unknown")).cannotTell("sudo did not answer in time whether anna");
-        bench(new PrivilegedUsers(), says(1, ROOT)).cannotTell("does not tell all of its accounts");
+        on(ROOT, ANNA.replace("shell", "unrecognized")).cannotTell("the sudo rules of anna are not known");
+        bench(new PrivilegedUsers(), says(1, ROOT)).cannotTell("the list of accounts is incomplete");
         bench(new PrivilegedUsers(), says(1, ROOT, ANNA)).fails("anna can become root");
     }
 }

@@ -52,7 +52,7 @@ final class AuthorizedKeysTest {
 
     @Test
     void membersKeysAndThisRunsAreKnown() {
-        on(with()).passes("keys that open root's door: SHA256:pve1 (root@pve1), SHA256:pve2 (root@pve2), " + MINE);
+        on(with()).passes("keys with root access: SHA256:pve1 (root@pve1), SHA256:pve2 (root@pve2), " + MINE);
     }
 
     @Test
@@ -125,6 +125,17 @@ final class AuthorizedKeysTest {
     }
 
     @Test
+    void commentOfThisNodeDoesNotApproveAnotherKey() {
+        on(with().keys("=", "/root/.ssh/id_rsa.pub", "read\t-", key("RSA", 4096, "SHA256:real", "member", "root@pve1")))
+                .fails("SHA256:pve1 (root@pve1)");
+    }
+
+    @Test
+    void configurationThatSshdHasNotReadIsUnknown() {
+        on(with().changedSecondsAfterStart(60)).cannotTell("after sshd last read its files");
+    }
+
+    @Test
     void aKeyForOneCommandIsNobodysWayIn() {
         String backup = key("ED25519", 256, "SHA256:backup", "command", "backup");
         on(new SshdNode()
@@ -161,7 +172,7 @@ final class AuthorizedKeysTest {
     @Test
     void authoritiesOpenDoorsToo() {
         on(with().keys("*", "/etc/ssh/ca.pub", "read\t-", key("ED25519", 256, "SHA256:ca", "", "ca")))
-                .fails("SHA256:ca (ca), whose certificates open doors, ");
+                .fails("SHA256:ca (ca), a trusted certificate authority, ");
     }
 
     @Test
@@ -170,6 +181,8 @@ final class AuthorizedKeysTest {
         on(hung).cannotTell(SHARED + " cannot be read");
         on(hung.keys("root", "/root/.ssh/authorized_keys2", "read\t-", ANNA)).fails(ANNAS);
         on(with().asksACommandForKeys("/usr/bin/sss_ssh_authorizedkeys")).cannotTell("sss_ssh_authorizedkeys");
-        on(with().person("anna", 1, "set", "0\t0", "unknown")).cannotTell("whether anna can become root");
+        on(with().person("anna", 1, "set", "0\t0", "unknown")
+                        .keys("anna", "/home/anna/.ssh/authorized_keys", "read\t-", ANNA))
+                .cannotTell("whether anna can become root");
     }
 }

@@ -1,9 +1,20 @@
 package holdfast.checks.sshd;
 
 import static holdfast.testkit.CheckBench.bench;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.check.Severity;
+import holdfast.policy.Policies;
+import holdfast.probe.LoginTest;
+import holdfast.probe.LoginTest.Outcome;
+import holdfast.probe.OfferedAlgorithms;
+import holdfast.probe.Probe;
+import holdfast.problem.Problems;
 import holdfast.testkit.CheckBench;
+import holdfast.testkit.FakeSource;
+import holdfast.yaml.Yaml;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +44,106 @@ final class BreakGlassTest {
         node(openToOps()).passes("ops, root can log in by key and become root").neverPassesUnread();
     }
 
+    private static CheckBench ops(FakeSource source) {
+        return bench(new BreakGlass(), source).under("sshd: { break_glass: [ops] }");
+    }
+
+    private static List<LoginTest> plannedForOps(SshdNode node) {
+        Problems problems = new Problems();
+        Probe<?> probe = new BreakGlass()
+                .probe(Policies.of(
+                                Yaml.read("policy.yml", "sshd: { break_glass: [ops] }", problems)
+                                        .orElseThrow(),
+                                problems)
+                        .base());
+        return probe.logins()
+                .flatMap(logins -> logins.tests(node.source()).stream())
+                .filter(test -> test.user().equals("ops"))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            usepam                   | no                  | with UsePAM no, sshd refuses an account whose password is locked
+            forcecommand             | internal-sftp       | ForceCommand internal-sftp replaces its shell
+            chrootdirectory          | /srv                | ChrootDirectory /srv confines it
+            maxsessions              | 0                   | MaxSessions 0
+            refuseconnection         | yes                 | RefuseConnection
+            pubkeyacceptedalgorithms | rsa-sha2-512        | PubkeyAcceptedAlgorithms excludes ED25519
+            authenticationmethods    | publickey,publickey | asks for more than its key
+            """)
+    void settingThatRefusesTheUserFailsWithoutALogin(String keyword, String value, String why) {
+        SshdNode node = openToOps().forLogins(keyword, value);
+        ops(node.source()).fails(why);
+        assertThat(plannedForOps(node)).isEmpty();
+    }
+
+    @Test
+    void accountWithoutPasswordIsNotLocked() {
+        ops(openToOps()
+                        .person("ops", 1, "none", "0\t0", "free")
+                        .forLogins("usepam", "no")
+                        .source())
+                .passes();
+    }
+
+    @Test
+    void rsaKeyBelowTheRequiredSizeDoesNotCount() {
+        ops(open().person("ops")
+                        .keys("ops", OPS_FILE, "read\t-", SshdNode.key("RSA", 3072, "SHA256:rsa", "", ""))
+                        .forLogins("requiredrsasize", "4096")
+                        .source())
+                .fails("RequiredRSASize 4096 excludes RSA of 3072 bits");
+    }
+
+    @Test
+    void localCertificateAuthorityCountsWhereAPrincipalIsAllowed() {
+        SshdNode node = open().person("ops").keys("*", "/etc/ssh/ca.pub", "read\t-", KEY);
+        ops(node.source()).passes("inferred from the configuration");
+        ops(node.forLogins("principals", "").source()).fails("lists no principal");
+    }
+
+    @Test
+    void onlyUsableListedKeysAreTried() {
+        SshdNode node = openToOps()
+                .keys("ops", OPS_FILE + "2", "read\t-", SshdNode.key("ED25519", 256, "SHA256:backup", "command", ""));
+        assertThat(plannedForOps(node))
+                .singleElement()
+                .extracting(LoginTest::keys)
+                .isEqualTo(Set.of("SHA256:ops"));
+    }
+
+    @Test
+    void loginDecidesWhatPamDoes() {
+        SshdNode node = openToOps().pam("sshd account pam_access");
+        ops(node.source()).cannotTell("pam_access may refuse the login");
+        ops(node.source().loginTest("ops", Outcome.ROOT, "")).passes("verified by a login");
+        ops(node.source().loginTest("ops", Outcome.FAILED, "sshd refused")).fails("ops: sshd refused");
+        ops(node.source().offered(new OfferedAlgorithms("", List.of(), List.of(), List.of(), List.of())))
+                .passes("verified by a login");
+    }
+
+    @Test
+    void postponedLoginIsUnknown() {
+        ops(openToOps().source().loginTest("ops", Outcome.INCOMPLETE, "postponed"))
+                .cannotTell("postponed");
+    }
+
+    @Test
+    void faillockMattersWhereSudoAsksForAPassword() {
+        SshdNode node = openToOps().pam("sudo auth pam_faillock");
+        ops(node.source()).passes();
+        ops(node.person("ops", 1, "set", "0\t0", "asked").source().loginTest("ops", Outcome.SHELL, ""))
+                .cannotTell("pam_faillock may refuse sudo");
+    }
+
+    @Test
+    void controllerOutsideTheAdminNetworksTriesNoLogin() {
+        SshdNode node = openToOps().admin("10.1.0.1").says("allowusers", "ops@10.1.0.*");
+        ops(node.source()).passes("inferred from the configuration");
+        assertThat(plannedForOps(node)).isEmpty();
+    }
+
     @Test
     void withoutNamesThereIsNothingToAsk() {
         bench(new BreakGlass(), new SshdNode().source()).skips("the policy names nobody in sshd.break_glass");
@@ -40,8 +151,10 @@ final class BreakGlassTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            read       | command | there is no key for it
-            read       | expired | there is no key for it
+            read       | command | command= replaces the shell
+            read       | expired | expiry-time= has passed
+            read       | invalid | an option is not valid
+            read       | not-from=192.0.2.7 | from= excludes 192.0.2.7
             read       | member  | there is no key for it
             unsafe     | ''      | others may write to /home/ops
             unreadable | ''      | it may not read its own keys
@@ -77,7 +190,7 @@ final class BreakGlassTest {
         node(openToOps().person("ops", 1, "set", "0\t0", "asked")).passes();
         // A directory's user has one that the node does not know.
         node(openToOps().person("ops", 1, "unknown", "0\t0", "asked")).passes();
-        node(openToOps().person("ops", 1, "set", "0\t0", "unknown")).cannotTell("sudo did not answer");
+        node(openToOps().person("ops", 1, "set", "0\t0", "unknown")).cannotTell("its sudo rules could not be listed");
     }
 
     @ParameterizedTest
@@ -98,7 +211,7 @@ final class BreakGlassTest {
 
     @Test
     void whoeverCouldNotBeAskedAboutIsUnknown() {
-        node(open().silentAboutUser("ops")).cannotTell("whether ops could get in is not known");
+        node(open().silentAboutUser("ops")).cannotTell("the lookup of the account timed out");
     }
 
     @Test

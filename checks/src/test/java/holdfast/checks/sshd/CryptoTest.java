@@ -48,6 +48,17 @@ final class CryptoTest {
                 .passes("strong");
     }
 
+    @ParameterizedTest
+    @CsvSource({"1024, MEDIUM", "2048, LOW"})
+    void smallRsaHostKeyFails(int bits, Severity severity) {
+        on(node().rsaHostKey(bits), offer("curve25519-sha256", "aes256-ctr", "hmac-sha2-512-etm@openssh.com"))
+                .failsAs(severity, "the host key /etc/ssh/ssh_host_rsa_key is weak: RSA of " + bits)
+                .offersNoFix();
+        on(node().rsaHostKey(bits).allows("macs", DEBIAN_MACS), offer("curve25519-sha256", "aes256-ctr", DEBIAN_MACS))
+                .fails("weak algorithms")
+                .showing("RSA of " + bits);
+    }
+
     @Test
     void debiansDefaultsGoInADropInThatLaterReleasesMakeBetter() {
         on(

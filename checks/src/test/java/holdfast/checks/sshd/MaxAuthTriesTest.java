@@ -16,6 +16,17 @@ final class MaxAuthTriesTest {
     }
 
     @Test
+    void matchCriterionThatWasNotAskedAboutIsUnknown() {
+        bench(
+                        new MaxAuthTries(),
+                        new SshdNode()
+                                .matched("10.9.9.9")
+                                .line("/etc/ssh/sshd_config", 9, "match RDomain vrf1")
+                                .source())
+                .doesNotRecognize("/etc/ssh/sshd_config:9: Match RDomain vrf1");
+    }
+
+    @Test
     void sshdsDefaultIsTheLimitOfTheBaseline() {
         on(new SshdNode()).passes("at most 6 attempts for each connection").neverPassesUnread();
     }

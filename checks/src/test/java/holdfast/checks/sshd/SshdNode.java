@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the probe of sshd prints on a node: hardened and standalone, until a test says otherwise. */
 final class SshdNode {
@@ -30,12 +31,24 @@ final class SshdNode {
             "usepam", "yes",
             "pubkeyauthentication", "yes",
             "authenticationmethods", "any"));
+    private final Map<String, String> forLogins = new LinkedHashMap<>(Map.of(
+            "pubkeyacceptedalgorithms", "ssh-ed25519,ecdsa-sha2-nistp256,rsa-sha2-512",
+            "requiredrsasize", "1024",
+            "maxsessions", "10",
+            "forcecommand", "none",
+            "chrootdirectory", "none",
+            "revokedkeys", "none",
+            "authorizedkeyscommand", "none",
+            "authorizedprincipalscommand", "none",
+            "principals", "root ops"));
     private final Map<String, Map<String, String>> special = new LinkedHashMap<>();
     private final List<String> addresses = new ArrayList<>(List.of("CLIENT/" + CLIENT));
     private final List<String> users = new ArrayList<>(List.of("root", "nobody"));
     private final List<String> written = new ArrayList<>();
     private final Map<String, String> accounts =
-            new LinkedHashMap<>(Map.of("root", "root\t0\t1\tset\t0\t0\tnone\t\t\troot\t-1"));
+            new LinkedHashMap<>(Map.of("root", "root\t0\t/bin/bash\tset\t0\t0\t1\t\t\troot\t-1"));
+    private final Map<String, String> sudo = new LinkedHashMap<>();
+    private final List<String> admins = new ArrayList<>();
     private final Map<String, String> keys = new LinkedHashMap<>();
     private final Map<String, String> algorithms = new LinkedHashMap<>(Map.of(
             "kexalgorithms",
@@ -48,7 +61,8 @@ final class SshdNode {
             "macs hmac-sha2-256-etm@openssh.com"));
     private String socket = "";
     private String silent = "";
-    private String command = "";
+    private String pam = "";
+    private int hostKeyBits = 3072;
     private boolean match;
     private String missingPeers = "";
     private long changed = STARTED - 1000;
@@ -81,6 +95,7 @@ final class SshdNode {
 
     SshdNode admin(String address) {
         addresses.add("ADMIN/" + address);
+        admins.add(address);
         return this;
     }
 
@@ -167,8 +182,9 @@ final class SshdNode {
     SshdNode person(String user, int shell, String password, String expired, String sudo) {
         accounts.put(
                 user,
-                "%1$s\t1000\t%2$d\t%3$s\t%4$s\t%5$s\t\t\t%1$s sudo\t-1"
-                        .formatted(user, shell, password, expired, sudo));
+                "%1$s\t1000\t%2$s\t%3$s\t%4$s\t0\t\t\t%1$s sudo\t-1"
+                        .formatted(user, shell == 1 ? "/bin/bash" : "", password, expired));
+        this.sudo.put(user, sudo);
         return this;
     }
 
@@ -182,7 +198,7 @@ final class SshdNode {
     SshdNode keys(String user, String path, String state, String... lines) {
         keys.merge(
                 user,
-                "file\t%s\t%s\t%s\n%s"
+                "file\t%s\t%s\t%s\t@LOGINS@\n%s"
                         .formatted(
                                 path, path.startsWith("/etc/pve/") ? "shared" : "own", state, String.join("\n", lines)),
                 (one, more) -> one + "\n" + more);
@@ -190,7 +206,8 @@ final class SshdNode {
     }
 
     static String key(String type, int bits, String fingerprint, String marks, String comment) {
-        return "key\t%d\t%s\t%s\t%s\t%s".formatted(bits, fingerprint, type, marks, comment.isEmpty() ? "-" : comment);
+        return "key\t%d\t%s\t%s\t%s\t7\t%s"
+                .formatted(bits, fingerprint, type, marks, comment.isEmpty() ? "-" : comment);
     }
 
     /** A list of algorithms that its files allow. */
@@ -200,7 +217,23 @@ final class SshdNode {
     }
 
     SshdNode asksACommandForKeys(String program) {
-        command = "authorizedkeyscommand " + program;
+        keys.merge("root", "command\t" + program, (one, more) -> one + "\n" + more);
+        return this;
+    }
+
+    /** A setting that the probe reports for break-glass users only; an empty value removes it. */
+    SshdNode forLogins(String keyword, String value) {
+        forLogins.compute(keyword, (key, old) -> value.isEmpty() ? null : value);
+        return this;
+    }
+
+    SshdNode pam(String line) {
+        pam = line;
+        return this;
+    }
+
+    SshdNode rsaHostKey(int bits) {
+        hostKeyBits = bits;
         return this;
     }
 
@@ -244,9 +277,9 @@ final class SshdNode {
             text.append(ask("root", all.get(0).replaceFirst(".*/", "")));
         }
         text.append(section("algorithms", String.join("\n", algorithms.values())));
-        text.append(section("people", Integer.toString(accounts.size())));
-        keys.forEach((user, files) -> text.append(section("keys " + user, files)));
-        text.append(section("elsewhere", command));
+        text.append(section("people", String.join(" ", accounts.keySet())));
+        text.append(section("fingerprints", ""));
+        text.append(keysAndLogins());
         text.append(section("finished", ""));
         return new FakeSource()
                 .answers("sshd.effective", text.toString())
@@ -254,11 +287,52 @@ final class SshdNode {
                         "accounts",
                         section("silent", silent)
                                 + section("accounts", String.join("\n", accounts.values()))
-                                + section("finished", ""));
+                                + section("pam", pam)
+                                + section("nologin", "")
+                                + section("finished", ""))
+                .answers("accounts.sudo", sudoRules());
+    }
+
+    private String keysAndLogins() {
+        StringBuilder text = new StringBuilder();
+        List<String> logins = new ArrayList<>();
+        for (String user : accounts.keySet()) {
+            for (String address :
+                    Stream.concat(Stream.of(CLIENT), admins.stream()).toList()) {
+                logins.add(user + "/" + address);
+                text.append(section(
+                        "login %s %s %s".formatted(user, address, address.equals(CLIENT) ? "CLIENT" : "ADMIN"),
+                        settings(user, address, forLogins)));
+            }
+        }
+        Stream.concat(Stream.of("*", "="), accounts.keySet().stream())
+                .forEach(user -> text.append(section(
+                        "keys " + user, keys.getOrDefault(user, "").replace("@LOGINS@", String.join(" ", logins)))));
+        return text
+                + section(
+                        "keys /",
+                        "file\t/etc/ssh/ssh_host_rsa_key\town\tread\t-\t\n"
+                                + key("RSA", hostKeyBits, "SHA256:host", "", ""));
+    }
+
+    private String sudoRules() {
+        List<String> answered = new ArrayList<>(sudo.keySet());
+        answered.removeIf(user -> "unknown".equals(sudo.get(user)));
+        String rules = sudo.entrySet().stream()
+                .filter(entry -> entry.getValue().matches("free|asked"))
+                .map(entry -> "%s\troot\t%s\tshell\tALL"
+                        .formatted(entry.getKey(), entry.getValue().equals("free") ? "-" : entry.getKey()))
+                .collect(Collectors.joining("\n"));
+        return section("answered", String.join(" ", answered)) + section("rules", rules) + section("finished", "");
     }
 
     private String ask(String user, String address) {
+        return section("ask %s %s".formatted(user, address), settings(user, address, Map.of()));
+    }
+
+    private String settings(String user, String address, Map<String, String> more) {
         Map<String, String> settings = new LinkedHashMap<>(everybody);
+        settings.putAll(more);
         settings.putAll(special.getOrDefault(user + " " + address, Map.of()));
         return settings.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
@@ -267,6 +341,6 @@ final class SshdNode {
                         entry.getKey().startsWith("allow") || entry.getKey().startsWith("deny")
                                 ? List.of(entry.getValue().split(" ")).stream().map(word -> entry.getKey() + " " + word)
                                 : List.of(entry.getKey() + " " + entry.getValue()).stream())
-                .collect(Collectors.joining("\n", "#: ask %s %s\n".formatted(user, address), "\n#= 0\n"));
+                .collect(Collectors.joining("\n"));
     }
 }

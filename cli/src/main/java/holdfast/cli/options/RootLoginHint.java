@@ -13,6 +13,7 @@ import holdfast.node.HostKeyScanner;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.node.Target;
+import holdfast.probe.LoginTest;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,6 +48,11 @@ final class RootLoginHint implements Connector {
     @Override
     public Connection openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
         return connector.openUrgently(target, progress);
+    }
+
+    @Override
+    public Optional<KeyLogin> keyLogin(Target target, LoginTest test) throws NodeException {
+        return connector.keyLogin(target, test);
     }
 
     @Override

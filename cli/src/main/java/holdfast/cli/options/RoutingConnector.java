@@ -6,6 +6,7 @@ import holdfast.node.HostKeyScanner;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.node.Target;
+import holdfast.probe.LoginTest;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -27,6 +28,11 @@ public record RoutingConnector(Connector ssh, Connector local) implements Connec
             throw new NodeException(Phase.RESOLVE, "%s", target.unusable().get());
         }
         return target.local() ? local : ssh;
+    }
+
+    @Override
+    public Optional<KeyLogin> keyLogin(Target target, LoginTest test) throws NodeException {
+        return way(target).keyLogin(target, test);
     }
 
     @Override

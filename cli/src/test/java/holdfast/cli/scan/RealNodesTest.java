@@ -169,12 +169,16 @@ class RealNodesTest {
         node(2).sh(
                         "echo 'rescue ALL=(ALL) NOPASSWD: /usr/bin/id, ALL' >/etc/sudoers.d/rescue; chmod 775 /home/rescue/.ssh");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .startsWith("ops, rescue can log in");
+                .isEqualTo("ops, rescue can log in by key and become root, verified by a login");
+        node(2).sh("echo 'account required pam_succeed_if.so user != rescue' >>/etc/pam.d/sshd");
+        assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
+                .startsWith("rescue: sshd refused a login with a listed key");
+        node(2).sh("sed -i '$d' /etc/pam.d/sshd");
         assertThat(scan("rescue", "--checks", "time.synchronized", "-l", "pve2").with("pass"))
                 .hasSize(1);
         node(2).sh("sed -i 's/^/command=\"true\" /' /home/rescue/.ssh/authorized_keys");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .isEqualTo("rescue: there is no key for it");
+                .isEqualTo("rescue: sshd accepts none of its keys: command= replaces the shell");
         node(2).sh("chown root /home/rescue/.ssh/authorized_keys");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
                 .isEqualTo("rescue: it may not read its own keys in /home/rescue/.ssh/authorized_keys");

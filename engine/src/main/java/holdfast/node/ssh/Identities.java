@@ -1,5 +1,6 @@
 package holdfast.node.ssh;
 
+import holdfast.probe.LoginTest;
 import holdfast.text.Clean;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,6 +77,19 @@ final class Identities {
             }
         }
         return known.identities();
+    }
+
+    /** The first key for a host that the node's files list, and that needs no passphrase or touch. */
+    Optional<Identity> listed(HostSettings host, Optional<Path> explicit, LoginTest test) {
+        try {
+            return of(host, explicit, Integer.MAX_VALUE).stream()
+                    .filter(key -> host.publicKeys()
+                            && key.isListedIn(test)
+                            && key.unattended().getAsBoolean())
+                    .findFirst();
+        } catch (KeyFile.Unusable e) {
+            return Optional.empty();
+        }
     }
 
     private List<Identity> look(HostSettings host, Optional<Path> explicit, int limit, Agent agent)
@@ -184,7 +198,7 @@ final class Identities {
     }
 
     private static Identity rename(Identity identity, String name) {
-        return new Identity(name, identity.offered(), identity.signer());
+        return new Identity(name, identity.offered(), identity.unattended(), identity.signer());
     }
 
     /** The certificate in a file, if it is for this key and may be used now. */

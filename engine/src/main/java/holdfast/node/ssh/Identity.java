@@ -1,14 +1,17 @@
 package holdfast.node.ssh;
 
+import holdfast.probe.LoginTest;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.apache.sshd.client.auth.pubkey.PublicKeyIdentity;
 import org.apache.sshd.common.NamedFactory;
 import org.apache.sshd.common.config.keys.KeyUtils;
+import org.apache.sshd.common.config.keys.OpenSshCertificate;
 import org.apache.sshd.common.session.SessionContext;
 import org.apache.sshd.common.signature.BuiltinSignatures;
 import org.apache.sshd.common.signature.Signature;
@@ -20,8 +23,10 @@ import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
  * @param name how messages call it
  * @param offered what the server is shown: a public key or a certificate
  * @param signer makes the signature when the server has accepted it
+ * @param unattended whether it signs without a passphrase or a touch
  */
-record Identity(String name, PublicKey offered, Signer signer) implements PublicKeyIdentity {
+record Identity(String name, PublicKey offered, BooleanSupplier unattended, Signer signer)
+        implements PublicKeyIdentity {
 
     /** Signs, and may ask or wait for a person. */
     interface Signer {
@@ -44,25 +49,36 @@ record Identity(String name, PublicKey offered, Signer signer) implements Public
             BuiltinSignatures.rsaSHA256);
 
     static Identity ofFile(KeyFile file, PublicKey offered) {
-        return new Identity(file.path().getFileName().toString(), offered, (session, algorithm, data) -> {
-            Signature signature = NamedFactory.create(SIGNATURES, algorithm);
-            if (signature == null) {
-                throw new IllegalStateException("no signature " + algorithm);
-            }
-            signature.initSigner(session, file.pair().getPrivate());
-            signature.update(session, data);
-            ByteArrayBuffer out = new ByteArrayBuffer();
-            out.putString(KeyUtils.getSignatureAlgorithm(algorithm, offered));
-            out.putBytes(signature.sign(session));
-            return out.getCompactData();
-        });
+        return new Identity(
+                file.path().getFileName().toString(), offered, file::isUnlocked, (session, algorithm, data) -> {
+                    Signature signature = NamedFactory.create(SIGNATURES, algorithm);
+                    if (signature == null) {
+                        throw new IllegalStateException("no signature " + algorithm);
+                    }
+                    signature.initSigner(session, file.pair().getPrivate());
+                    signature.update(session, data);
+                    ByteArrayBuffer out = new ByteArrayBuffer();
+                    out.putString(KeyUtils.getSignatureAlgorithm(algorithm, offered));
+                    out.putBytes(signature.sign(session));
+                    return out.getCompactData();
+                });
     }
 
     static Identity ofAgent(AgentClient agent, String name, byte[] keyInAgent, PublicKey offered) {
-        return new Identity(name, offered, (session, algorithm, data) -> {
-            int flags = algorithm.startsWith("rsa-sha2-512") ? 4 : algorithm.startsWith("rsa-sha2-256") ? 2 : 0;
-            return agent.sign(keyInAgent, data, flags, Duration.ofSeconds(90));
-        });
+        return new Identity(
+                name, offered, () -> !Blobs.typeOf(keyInAgent).startsWith("sk-"), (session, algorithm, data) -> {
+                    int flags = algorithm.startsWith("rsa-sha2-512") ? 4 : algorithm.startsWith("rsa-sha2-256") ? 2 : 0;
+                    return agent.sign(keyInAgent, data, flags, Duration.ofSeconds(90));
+                });
+    }
+
+    /** Whether the node's files list this key, or the authority and a principal of this certificate. */
+    boolean isListedIn(LoginTest test) {
+        return offered instanceof OpenSshCertificate certificate
+                ? test.authorities().contains(Blobs.fingerprint(certificate.getCaPubKey()))
+                        && certificate.getPrincipals().stream().anyMatch(test.principals()::contains)
+                        && certificate.getCriticalOptions().isEmpty()
+                : test.keys().contains(Blobs.fingerprint(offered));
     }
 
     /** As in {@code id_ed25519 SHA256:…}. */

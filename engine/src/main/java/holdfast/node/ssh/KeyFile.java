@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Pattern;
 import org.apache.sshd.common.NamedResource;
 import org.apache.sshd.common.config.keys.FilePasswordProvider;
 import org.apache.sshd.common.session.SessionContext;
@@ -32,6 +33,10 @@ final class KeyFile {
 
     private static final int ATTEMPTS = 3;
     private static final long SIZE_LIMIT = 1 << 20;
+
+    /** OpenSSH's format with the cipher "none", or PEM without an encryption header. */
+    private static final Pattern UNENCRYPTED = Pattern.compile(
+            "BEGIN OPENSSH PRIVATE KEY-+\\s+b3BlbnNzaC1rZXktdjEAAAAABG5vbmU|BEGIN (RSA |EC )?PRIVATE KEY-+\\s+M");
 
     private final Path path;
     private final Asker asker;
@@ -101,6 +106,19 @@ final class KeyFile {
         } catch (Unusable e) {
             failure = e;
             throw e;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether {@link #pair} succeeds without asking for a passphrase. */
+    boolean isUnlocked() {
+        lock.lock();
+        try {
+            return pair != null
+                    || (failure == null && UNENCRYPTED.matcher(content()).find());
+        } catch (Unusable e) {
+            return false;
         } finally {
             lock.unlock();
         }

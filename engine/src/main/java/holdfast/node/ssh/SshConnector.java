@@ -9,6 +9,7 @@ import holdfast.node.Phase;
 import holdfast.node.Presented;
 import holdfast.node.Secret;
 import holdfast.node.Target;
+import holdfast.probe.LoginTest;
 import holdfast.text.Clean;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -146,6 +147,32 @@ public final class SshConnector implements Connector, HostKeyScanner {
                 return connection(opened, leave);
             });
         });
+    }
+
+    @Override
+    public Optional<KeyLogin> keyLogin(Target target, LoginTest test) throws NodeException {
+        return configured(target, () -> {
+            HostSettings host = configs.resolve(target);
+            return identities.listed(host, target.privateKey(), test).map(key -> () -> openWith(key, target, host));
+        });
+    }
+
+    private Optional<Connection> openWith(Identity key, Target target, HostSettings host) throws NodeException {
+        try {
+            return Optional.of(configured(
+                    target,
+                    () -> through(
+                            host,
+                            /* isUrgent= */ true,
+                            phase -> {},
+                            (via, leave, told) ->
+                                    connection(connect(host, List.of(key), Optional.empty(), via, told), leave))));
+        } catch (NodeException e) {
+            if (e.getCause() instanceof LoginRefused) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     @Override
@@ -333,16 +360,29 @@ public final class SshConnector implements Connector, HostKeyScanner {
             JumpHosts.@Nullable Jump via,
             Consumer<Phase> progress)
             throws NodeException {
-        Phase phase = Phase.AUTHENTICATE;
-        ClientSession session = null;
-        boolean done = false;
         try {
             // What needs a person or a file comes first, while no server's clock is running.
             Optional<Secret> password = options.askPassword() ? Optional.of(password(host)) : Optional.empty();
             List<Identity> keys = host.publicKeys()
                     ? identities.of(host, privateKey, password.isPresent() ? 3 : Identities.OFFER_LIMIT)
                     : List.of();
-            phase = Phase.HOST_KEY;
+            return connect(host, keys, password, via, progress);
+        } catch (KeyFile.Unusable e) {
+            throw new NodeException(e, Phase.AUTHENTICATE, "%s", e.why());
+        }
+    }
+
+    private JumpHosts.Opened connect(
+            HostSettings host,
+            List<Identity> keys,
+            Optional<Secret> password,
+            JumpHosts.@Nullable Jump via,
+            Consumer<Phase> progress)
+            throws NodeException {
+        Phase phase = Phase.HOST_KEY;
+        ClientSession session = null;
+        boolean done = false;
+        try {
             Set<String> knownTypes = trust.knownTypes(host);
 
             phase = Phase.CONNECT;
@@ -361,8 +401,6 @@ public final class SshConnector implements Connector, HostKeyScanner {
             LOG.debug("{} is logged in to", host.login());
             done = true;
             return new JumpHosts.Opened(session, context);
-        } catch (KeyFile.Unusable e) {
-            throw new NodeException(e, phase, "%s", e.why());
         } catch (Trust.Distrust e) {
             throw new NodeException(e, Phase.HOST_KEY, "%s", e.why());
         } catch (InterruptedException e) {
@@ -496,7 +534,11 @@ public final class SshConnector implements Connector, HostKeyScanner {
                     host.login(),
                     seconds(limit));
         } catch (ExecutionException | IOException e) {
-            throw new NodeException(e, Phase.AUTHENTICATE, "%s", refusal(host, secured, e));
+            throw new NodeException(
+                    secured.trouble() == null ? new LoginRefused(e) : e,
+                    Phase.AUTHENTICATE,
+                    "%s",
+                    refusal(host, secured, e));
         }
     }
 

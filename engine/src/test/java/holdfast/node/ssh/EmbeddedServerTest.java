@@ -8,7 +8,9 @@ import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.node.Secret;
 import holdfast.node.Target;
+import holdfast.probe.LoginTest;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -16,6 +18,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.time.Duration;
@@ -23,15 +26,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.sshd.common.config.keys.writer.openssh.OpenSSHKeyPairResourceWriter;
 import org.apache.sshd.common.keyprovider.KeyPairProvider;
 import org.apache.sshd.server.SshServer;
 import org.apache.sshd.server.auth.UserAuthFactory;
 import org.apache.sshd.server.auth.keyboard.DefaultKeyboardInteractiveAuthenticator;
 import org.apache.sshd.server.auth.keyboard.UserAuthKeyboardInteractiveFactory;
 import org.apache.sshd.server.auth.password.UserAuthPasswordFactory;
+import org.apache.sshd.server.auth.pubkey.UserAuthPublicKeyFactory;
 import org.apache.sshd.server.shell.ProcessShellCommandFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,6 +89,41 @@ class EmbeddedServerTest {
             }
         }
         assertThat(asked).hasValue(1);
+    }
+
+    @Test
+    void testLoginOffersOneListedKeyAndNoPassword() throws Exception {
+        Files.createDirectories(home.resolve(".ssh"));
+        newKey(".ssh/id_rsa");
+        String listed = newKey(".ssh/id_ecdsa");
+        server.setPublickeyAuthenticator((user, offered, session) -> !attempts.add(Blobs.fingerprint(offered)));
+        serve(UserAuthPublicKeyFactory.INSTANCE, UserAuthPasswordFactory.INSTANCE);
+        Target target = target(server.getPort());
+        try (SshConnector connector = SshConnector.of(options("right").withAskPassword(true))) {
+            assertThat(connector.keyLogin(
+                            target, new LoginTest("me", Set.of("SHA256:other"), Set.of(), Set.of(), true)))
+                    .isEmpty();
+            assertThat(connector
+                            .keyLogin(target, new LoginTest("me", Set.of(listed), Set.of(), Set.of(), true))
+                            .orElseThrow()
+                            .open())
+                    .as("refused")
+                    .isEmpty();
+        }
+        assertThat(attempts).containsExactly(listed);
+        assertThat(asked).hasValue(0);
+    }
+
+    /** Writes a private key and returns its fingerprint. */
+    private String newKey(String file) throws Exception {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(256);
+        KeyPair key = generator.generateKeyPair();
+        try (OutputStream out = Files.newOutputStream(home.resolve(file))) {
+            OpenSSHKeyPairResourceWriter.INSTANCE.writePrivateKey(key, "", null, out);
+        }
+        Files.setPosixFilePermissions(home.resolve(file), PosixFilePermissions.fromString("rw-------"));
+        return Blobs.fingerprint(key.getPublic());
     }
 
     /** Behind a firewall that drops, a connect hangs until it is given up; nobody else may wait for that. */

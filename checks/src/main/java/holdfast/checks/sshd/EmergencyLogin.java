@@ -1,0 +1,286 @@
+package holdfast.checks.sshd;
+
+import holdfast.accounts.Account;
+import holdfast.accounts.Account.Password;
+import holdfast.accounts.Accounts;
+import holdfast.accounts.SudoRules.Rule;
+import holdfast.checks.sshd.LoginKeys.KeyFile;
+import holdfast.checks.sshd.LoginKeys.LoginKey;
+import holdfast.checks.sshd.LoginKeys.State;
+import holdfast.probe.LoginTest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What a node's configuration says about one break-glass user's login from one address. */
+record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accounts accounts) {
+
+    private static final String SHELLS = ".*/((ba|da|z|k|mk|c|tc|fi|a)?sh)";
+
+    /** What keeps the account from a shell or from root, whatever sshd's settings are. */
+    List<String> accountFaults() {
+        List<String> faults = new ArrayList<>();
+        if (account.isExpired()) {
+            faults.add("the account has expired");
+        }
+        if (account.hasExpiredPassword()) {
+            faults.add("its password has expired, and has to be changed before anything else");
+        }
+        if (!account.hasShell()) {
+            faults.add("the account has no shell that can be started");
+        }
+        if (!account.isRoot() && !accounts.nologin().isEmpty()) {
+            faults.add("%s blocks all logins but root's"
+                    .formatted(accounts.nologin().getFirst()));
+        }
+        if (usableKeys().findAny().isEmpty() && authorities().findAny().isEmpty() && !asksCommand()) {
+            faults.add(whyNoKey());
+        }
+        if (!account.isRoot() && accounts.sudo().isKnown(account)) {
+            if (sudo().isEmpty()) {
+                faults.add("it cannot become root with sudo");
+            }
+            sudo().flatMap(Rule::passwordOf)
+                    .filter(this::isLocked)
+                    .ifPresent(owner -> faults.add(
+                            owner.equals(account.name())
+                                    ? "sudo asks for its password, and it has none"
+                                    : "sudo asks for the password of %s, which has none".formatted(owner)));
+        }
+        return faults;
+    }
+
+    /** The setting of sshd that keeps it from a shell. */
+    Optional<String> sshdFault() {
+        String rootLogin = caller.setting("permitrootlogin");
+        String methods = caller.setting("authenticationmethods");
+        String from = " from " + caller.from();
+        if (!caller.setting("pubkeyauthentication").equals("yes")) {
+            return Optional.of("sshd takes no keys" + from);
+        }
+        if (!Allowed.in(caller.settings(), account.name(), caller.address(), account.groups())) {
+            return Optional.of("AllowUsers, DenyUsers or their groups keep it out" + from);
+        }
+        if (account.isRoot() && (rootLogin.equals("no") || rootLogin.equals("forced-commands-only"))) {
+            return Optional.of("PermitRootLogin %s keeps it out%s".formatted(rootLogin, from));
+        }
+        if (Stream.of(methods.split(" ")).noneMatch(this::canAuthenticate)) {
+            return Optional.of("AuthenticationMethods %s asks for more than its key".formatted(methods));
+        }
+        if (!usesPam() && account.password() == Password.LOCKED) {
+            return Optional.of(
+                    "with UsePAM no, sshd refuses an account whose password is locked; usermod -p '*' unlocks it without setting one");
+        }
+        if (optional("refuseconnection").equals("yes")
+                || caller.setting("maxsessions").equals("0")) {
+            return Optional.of("RefuseConnection or MaxSessions 0 keeps it out" + from);
+        }
+        if (!caller.setting("chrootdirectory").matches("none|/")) {
+            return Optional.of("ChrootDirectory %s confines it%s".formatted(caller.setting("chrootdirectory"), from));
+        }
+        return Optional.of(caller.setting("forcecommand"))
+                .filter(command -> !command.equals("none"))
+                .map(command -> "ForceCommand %s replaces its shell%s".formatted(command, from));
+    }
+
+    /** What may refuse the login, and only a real login can show. */
+    List<String> loginDoubts() {
+        List<String> doubts = new ArrayList<>();
+        accounts.pam().stream()
+                .filter(module -> usesPam() && module.service().equals("sshd") && !module.checksPassword())
+                .forEach(module -> doubts.add("%s may refuse the login".formatted(module.name())));
+        if (!account.shell().matches(SHELLS)) {
+            doubts.add("%s is not a known shell".formatted(account.shell()));
+        }
+        if (!caller.setting("revokedkeys").equals("none")) {
+            doubts.add("RevokedKeys may list its keys");
+        }
+        if (usableKeys().findAny().isEmpty() && authorities().findAny().isEmpty()) {
+            doubts.add("its keys or principals come from a command");
+        }
+        if (!needsOnlyKey()) {
+            accounts.pam().stream()
+                    .filter(module -> usesPam() && module.service().equals("sshd") && module.checksPassword())
+                    .forEach(module -> doubts.add("%s may refuse its password".formatted(module.name())));
+        }
+        return doubts;
+    }
+
+    /** The same for sudo. */
+    List<String> sudoDoubts() {
+        if (account.isRoot()) {
+            return List.of();
+        }
+        if (!accounts.sudo().isKnown(account)) {
+            return List.of("its sudo rules could not be listed");
+        }
+        return accounts.pam().stream()
+                .filter(module -> module.service().equals("sudo"))
+                .filter(module -> !module.checksPassword()
+                        || sudo().flatMap(Rule::passwordOf).isPresent())
+                .map(module -> "%s may refuse sudo".formatted(module.name()))
+                .toList();
+    }
+
+    /** Whether it works while /etc/pve hangs. */
+    boolean isIndependentOfCluster() {
+        return (asksCommand() && usableKeys().findAny().isEmpty())
+                || Stream.concat(files(account.name()), files(LoginKeys.AUTHORITIES))
+                        .filter(file -> !file.isShared() && file.state() == State.READ)
+                        .flatMap(file -> file.keys().stream())
+                        .anyMatch(key ->
+                                Stream.concat(usableKeys(), authorities()).anyMatch(key::equals));
+    }
+
+    /** The real login that verifies it; empty where the configuration already rules it out, or a key alone is not enough. */
+    Optional<LoginTest> test() {
+        if (!accountFaults().isEmpty() || sshdFault().isPresent() || !needsOnlyKey()) {
+            return Optional.empty();
+        }
+        // A rule for a shell alone does not allow the test's command.
+        boolean withSudo = sudo().filter(rule ->
+                        rule.program().equals("ALL") && rule.passwordOf().isEmpty())
+                .isPresent();
+        return Optional.of(new LoginTest(
+                account.name(), fingerprints(usableKeys()), fingerprints(authorities()), principals(), withSudo));
+    }
+
+    private static Set<String> fingerprints(Stream<LoginKey> keys) {
+        return keys.map(LoginKey::fingerprint).collect(Collectors.toSet());
+    }
+
+    /** The rule that gives it a root shell. sudo applies the last one that matches. */
+    private Optional<Rule> sudo() {
+        List<Rule> rules = accounts.sudo().of(account.name()).stream()
+                .filter(Rule::isRootShell)
+                .toList();
+        return rules.isEmpty() ? Optional.empty() : Optional.of(rules.getLast());
+    }
+
+    private boolean isLocked(String user) {
+        return accounts.all().stream().anyMatch(other -> other.name().equals(user) && !other.hasPassword());
+    }
+
+    private String optional(String keyword) {
+        return caller.settings().getOrDefault(keyword, "");
+    }
+
+    private boolean usesPam() {
+        return caller.setting("usepam").equals("yes");
+    }
+
+    private boolean asksCommand() {
+        return !caller.setting("authorizedkeyscommand").equals("none")
+                || (!caller.setting("authorizedprincipalscommand").equals("none")
+                        && files(LoginKeys.AUTHORITIES).findAny().isPresent());
+    }
+
+    private boolean needsOnlyKey() {
+        return Stream.of(caller.setting("authenticationmethods").split(" "))
+                .anyMatch(list -> list.matches("any|publickey"));
+    }
+
+    /** Whether its keys, and its password if it has one, satisfy a list of methods. */
+    private boolean canAuthenticate(String list) {
+        List<String> methods = List.of(list.replace("any", "publickey").split(","));
+        long needed = methods.stream().filter("publickey"::equals).count();
+        return needed > 0
+                && needed <= Math.max(1, fingerprints(usableKeys()).size())
+                && methods.stream()
+                        .allMatch(method -> method.equals("publickey")
+                                || (account.hasPassword() && method.matches("password|keyboard-interactive.*")));
+    }
+
+    private Stream<KeyFile> files(String owner) {
+        return keys.of(owner).stream().filter(file -> file.isReadFor(caller));
+    }
+
+    private Stream<LoginKey> listed(String owner) {
+        return files(owner).filter(file -> file.state() == State.READ).flatMap(file -> file.keys().stream());
+    }
+
+    private Stream<LoginKey> usableKeys() {
+        return listed(account.name())
+                .filter(key -> !key.marks().contains("authority") && fault(key).isEmpty());
+    }
+
+    /** The authorities whose certificates sshd accepts for it. */
+    private Stream<LoginKey> authorities() {
+        return Stream.concat(
+                listed(LoginKeys.AUTHORITIES).filter(key -> !principals().isEmpty()),
+                listed(account.name())
+                        .filter(key -> key.marks().contains("authority")
+                                && optionFault(key).isEmpty()));
+    }
+
+    private Set<String> principals() {
+        return Stream.of(optional("principals").split(" "))
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    private String whyNoKey() {
+        return files(account.name())
+                .filter(file -> file.state() != State.READ)
+                .map(file -> file.state().words + file.culprit())
+                .findFirst()
+                .or(() -> listed(account.name())
+                        .filter(key -> !key.marks().contains("member"))
+                        .flatMap(key -> fault(key).stream())
+                        .findFirst()
+                        .map("sshd accepts none of its keys: "::concat))
+                .or(() -> listed(LoginKeys.AUTHORITIES)
+                        .findAny()
+                        .map(key -> "it has no key, and AuthorizedPrincipalsFile lists no principal for it"))
+                .orElse("there is no key for it");
+    }
+
+    /** Why a key gives no shell. */
+    private Optional<String> fault(LoginKey key) {
+        if (key.type().equals("RSA")
+                && key.bits() < Integer.parseInt(caller.settings().getOrDefault("requiredrsasize", "1024"))) {
+            return Optional.of(
+                    "RequiredRSASize %s excludes RSA of %d bits".formatted(optional("requiredrsasize"), key.bits()));
+        }
+        String algorithm = switch (key.type()) {
+            case "RSA" -> "rsa-sha2-(256|512)|ssh-rsa";
+            case "DSA" -> "ssh-dss";
+            case "ECDSA" -> "ecdsa-sha2-nistp" + key.bits();
+            case "ED25519" -> "ssh-ed25519";
+            case "ECDSA-SK" -> "(webauthn-)?sk-ecdsa-sha2-nistp256@openssh.com";
+            case "ED25519-SK" -> "sk-ssh-ed25519@openssh.com";
+            default -> "";
+        };
+        // OpenSSH 8.5 renamed the keyword.
+        String accepted = caller.setting(
+                caller.settings().containsKey("pubkeyacceptedkeytypes")
+                        ? "pubkeyacceptedkeytypes"
+                        : "pubkeyacceptedalgorithms");
+        return Stream.of(accepted.split(",")).anyMatch(name -> name.matches(algorithm))
+                ? optionFault(key)
+                : Optional.of("PubkeyAcceptedAlgorithms excludes " + key.type());
+    }
+
+    private Optional<String> optionFault(LoginKey key) {
+        return key.marks().stream()
+                .sorted()
+                .flatMap(mark -> switch (mark) {
+                    case "command" -> Stream.of("command= replaces the shell");
+                    case "expired" -> Stream.of("expiry-time= has passed");
+                    case "invalid" -> Stream.of("an option is not valid");
+                    case "member" -> Stream.of("it belongs to a cluster member");
+                    case "principals" ->
+                        key.marks().contains("authority")
+                                ? Stream.<String>empty()
+                                : Stream.of("principals= requires cert-authority");
+                    default ->
+                        mark.equals("not-from=" + caller.address())
+                                ? Stream.of("from= excludes " + caller.from())
+                                : Stream.<String>empty();
+                })
+                .findFirst();
+    }
+}

@@ -1,0 +1,58 @@
+package holdfast.checks.sshd;
+
+import static holdfast.check.Verdict.fail;
+import static holdfast.check.Verdict.unknown;
+
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.checks.sshd.LoginKeys.KeyFile;
+import holdfast.probe.OfferedAlgorithms;
+import holdfast.text.Shell;
+import java.util.List;
+
+/** The size of the RSA host key. For the other types, the algorithm's name gives the size. */
+final class HostKeySizes {
+
+    private HostKeySizes() {}
+
+    /** The verdict on the algorithms, with that on the host keys. */
+    static Verdict added(Verdict algorithms, Sshd facts) {
+        List<String> offered = facts.login()
+                .offered()
+                .map(OfferedAlgorithms::hostKeys)
+                .orElseGet(() -> Crypto.names(facts, "HostKeyAlgorithms"));
+        if (offered.stream().noneMatch(name -> name.contains("rsa"))) {
+            return algorithms;
+        }
+        List<KeyFile> files = facts.keys().of(LoginKeys.HOST);
+        List<KeyFile> rsa = files.stream()
+                .filter(file -> file.keys().stream().anyMatch(key -> key.type().equals("RSA")))
+                .toList();
+        List<KeyFile> weak = rsa.stream()
+                .filter(file -> file.keys().getFirst().weakness().isPresent())
+                .toList();
+        if (weak.isEmpty()) {
+            // sshd -T lists RSA algorithms even without such a key.
+            boolean isKnown = files.stream().noneMatch(file -> file.keys().isEmpty())
+                    && (!rsa.isEmpty() || facts.login().offered().isEmpty());
+            return isKnown || !(algorithms instanceof Verdict.Pass)
+                    ? algorithms
+                    : unknown("the size of the RSA host key could not be determined");
+        }
+        String path = weak.getFirst().path();
+        int bits = weak.getFirst().keys().getFirst().bits();
+        String fault = "the host key %s is weak: RSA of %d bits".formatted(path, bits);
+        if (algorithms instanceof Verdict.Fail fail) {
+            return (bits < 2048 ? fail.severity(Severity.MEDIUM) : fail).alsoEvidence(List.of(fault));
+        }
+        return fail("%s", fault)
+                .severity(bits < 2048 ? Severity.MEDIUM : Severity.LOW)
+                .expected("RSA of at least 3072 bits")
+                .actual("%d bits".formatted(bits))
+                .advice(
+                        "replace the key; clients that know it will warn: ssh-keygen -t rsa -b 4096 -N '' -f "
+                                + Shell.quote(path),
+                        facts.reloadCommand(),
+                        "on a cluster member, publish the new key: pvecm updatecerts");
+    }
+}

@@ -1,0 +1,54 @@
+# Finds what may refuse a login without holdfast being able to predict it. Requires sections.pl; accounts.pl calls it.
+
+# "SERVICE TYPE MODULE" for each PAM module that can refuse a user and is not part of Debian's default configuration.
+sub pam_modules {
+    my ($service, $file, $only, $depth) = @_;
+    my $text = $depth < 8 ? slurp($file =~ m{^/} ? $file : "/etc/pam.d/$file") : undef;
+    return $depth ? "$service account $file" : $file eq "other" ? () : pam_modules($service, "other", "", 0) if !defined $text;
+    my @found;
+    for my $line (grep { /\S/ } split /\n/, $text =~ s/#.*//gr =~ s/\\\n/ /gr) {
+        if ($line =~ /^\s*\@include\s+(\S+)/) { push @found, pam_modules($service, "$1", $only, $depth + 1); next }
+        my ($type, $control, $module, $arguments) = $line =~ /^\s*-?([a-z]+)\s+(\[.*?\]|\S+)\s+(\S+)(.*)/;
+        if (!defined $type) { push @found, "$service account $file"; next }
+        next if $type eq "password" || ($only && $type ne $only) || $control =~ /^(?:optional|sufficient)$/;
+        if ($control =~ /^(?:include|substack)$/) { push @found, pam_modules($service, $module, $type, $depth + 1); next }
+        my $name = $module =~ s{.*/|\.so$}{}gr;
+        push @found, "$service $type $name" if pam_may_refuse($name, $control, $arguments, $file);
+    }
+    return @found;
+}
+
+sub pam_may_refuse {
+    my ($name, $control, $arguments, $file) = @_;
+    # The common files reach pam_deny only after another module has failed.
+    return $file !~ /^common-/ if $name eq "pam_deny";
+    return grep { (slurp($_) // "") =~ /^[^#\n]*\bmax(?:sys)?logins\b/m } "/etc/security/limits.conf", entries_of("/etc/security/limits.d") if $name eq "pam_limits";
+    return $arguments =~ /file=/ if $name eq "pam_nologin";
+    return (slurp("/etc/security/access.conf") // "-") =~ /^\s*-/m || entries_of("/etc/security/access.d") || $arguments =~ /accessfile=/ if $name eq "pam_access";
+    return grep { -s } faillock_files($arguments) if $name eq "pam_faillock";
+    return !grep { $name eq "pam_$_" } qw(unix permit env loginuid selinux keyinit umask motd mail systemd faildelay mkhomedir lastlog lastlog2 cap);
+}
+
+# The records of failed attempts of the users that were asked about. They are empty after a successful login.
+sub faillock_files {
+    my ($arguments) = @_;
+    my $settings = (slurp("/etc/security/faillock.conf") // "") =~ s/#.*//gr;
+    my ($directory) = "$arguments\n$settings" =~ /\bdir\s*=\s*(\S+)/;
+    return map { ($directory // "/var/run/faillock") . "/$_" } @ARGV;
+}
+
+sub entries_of {
+    my ($path) = @_;
+    opendir(my $directory, $path) or return;
+    my @entries = map { "$path/$_" } sort grep { !/^\./ } readdir $directory;
+    return @entries;
+}
+
+# A checksum that changes when a file changes that decides about logins.
+sub login_inputs {
+    my @paths = map { "/etc/$_" } qw(passwd shadow group shells profile bash.bashrc hosts.allow hosts.deny ssh/sshrc);
+    push @paths, map { entries_of("/etc/$_") } qw(pam.d profile.d security security/access.d security/limits.d);
+    my $sum = 0;
+    $sum = ($sum * 31 + $_) % 2**32 for map { (stat)[1, 7, 10] } @paths;
+    return $sum;
+}

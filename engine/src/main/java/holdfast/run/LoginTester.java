@@ -1,0 +1,164 @@
+package holdfast.run;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.memory.KeptAnswer;
+import holdfast.node.Command;
+import holdfast.node.Connection;
+import holdfast.node.Connector;
+import holdfast.node.Execution;
+import holdfast.node.NodeException;
+import holdfast.node.Target;
+import holdfast.probe.LoginTest;
+import holdfast.probe.LoginTest.Outcome;
+import holdfast.probe.LoginTest.Result;
+import holdfast.probe.Output;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.ProbeCommand;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import holdfast.session.Readings;
+import holdfast.text.Clean;
+import holdfast.text.Digests;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Tries the logins that checks ask for on one node. A result is cached for the day (UTC) while the outputs that it was planned from
+ * are unchanged. Refused logins can get the controller banned, so a scan causes at most one per node, and none if there were others
+ * recently.
+ */
+final class LoginTester {
+
+    private static final ProbeCommand RECENT_REFUSALS = new ProbeCommand(
+            "refused-logins",
+            Perl.command(ScriptFile.beside(LoginTester.class, "refused-logins.pl")),
+            Duration.ofSeconds(10));
+
+    private static final String MARKER = "holdfast-login";
+
+    private final Connector connector;
+    private final Target target;
+    private final DeferredProbes.Node node;
+    private final Map<String, KeptAnswer> earlier;
+    private final Map<String, KeptAnswer> kept = new HashMap<>();
+
+    /** Whether a login may be tried; empty until the node has been asked. */
+    private Optional<Boolean> isSafe = Optional.empty();
+
+    /** @param node the open root session */
+    LoginTester(Connector connector, Target target, DeferredProbes.Node node, Map<String, KeptAnswer> earlier) {
+        this.connector = connector;
+        this.target = target;
+        this.node = node;
+        this.earlier = earlier;
+    }
+
+    /** The readings with the results of the logins that this machine has a key for. */
+    Readings test(List<Probe.Logins<?>> probes, Readings readings) {
+        Map<String, Reading<Output>> results = new HashMap<>();
+        for (Probe.Logins<?> probe : probes) {
+            for (LoginTest test : probe.tests(readings)) {
+                result(test, probe, readings)
+                        .ifPresent(text ->
+                                results.put(LoginTest.PREFIX + test.user(), Reading.known(new Output(0, text, ""))));
+            }
+        }
+        return readings.with(results);
+    }
+
+    /** The new results, for later scans. */
+    Map<String, KeptAnswer> kept() {
+        return Map.copyOf(kept);
+    }
+
+    private Optional<String> result(LoginTest test, Probe<?> probe, Readings readings) {
+        try {
+            Optional<Connector.KeyLogin> login = connector.keyLogin(target.as(test.user()), test);
+            if (login.isEmpty()) {
+                return Optional.empty();
+            }
+            String name = LoginTest.PREFIX + test.user();
+            String inputs = inputs(probe, readings);
+            KeptAnswer last = earlier.get(name);
+            if (last != null
+                    && last.question().equals(inputs)
+                    && last.at()
+                            .truncatedTo(ChronoUnit.DAYS)
+                            .equals(readings.now().truncatedTo(ChronoUnit.DAYS))) {
+                return Optional.of(last.text());
+            }
+            Result result = attempt(login.get(), test);
+            if (result.outcome() != Outcome.INCOMPLETE) {
+                kept.put(name, new KeptAnswer(inputs, readings.now(), result.text()));
+            }
+            return Optional.of(result.text());
+        } catch (NodeException e) {
+            return Optional.of(new Result(Outcome.INCOMPLETE, Clean.line(e.why(), 300)).text());
+        }
+    }
+
+    private static String inputs(Probe<?> probe, Readings readings) {
+        return Digests.sha256(probe.commands()
+                        .map(command -> readings.output(command) instanceof Reading.Known<Output>(var output)
+                                ? output.stdout()
+                                : "")
+                        .collect(Collectors.joining()))
+                .substring(0, 32);
+    }
+
+    private Result attempt(Connector.KeyLogin login, LoginTest test) throws NodeException {
+        if (isSafe.isEmpty()) {
+            isSafe = Optional.of(node.collect(List.of(RECENT_REFUSALS)).output(RECENT_REFUSALS)
+                            instanceof Reading.Known<Output>(var count)
+                    && count.stdout().matches("[01]\n"));
+        }
+        if (!isSafe.get()) {
+            return new Result(
+                    Outcome.INCOMPLETE,
+                    "postponed, because another refused login could get this machine banned; scan again in 10 minutes");
+        }
+        isSafe = Optional.of(false);
+        Optional<Connection> opened = login.open();
+        if (opened.isEmpty()) {
+            return new Result(Outcome.FAILED, "sshd refused a login with a listed key; 'journalctl -u ssh' shows why");
+        }
+        isSafe = Optional.of(true);
+        try (Connection connection = opened.get()) {
+            String line = "echo %s && %sid -u".formatted(MARKER, test.withSudo() ? "sudo -n " : "");
+            return outcome(
+                    connection.execute(new Command(line, new byte[0], new byte[0], 1 << 20, Duration.ofSeconds(20))),
+                    test);
+        }
+    }
+
+    private static Result outcome(Execution execution, LoginTest test) {
+        if (execution.ended() != null) {
+            return new Result(Outcome.INCOMPLETE, Clean.line(execution.ended(), 300));
+        }
+        String output = new String(execution.stdout(), UTF_8);
+        String errors = new String(execution.stderr(), UTF_8).strip();
+        int marker = output.lastIndexOf(MARKER + "\n");
+        if (marker < 0) {
+            return new Result(
+                    Outcome.FAILED, "a login did not start a shell: " + complaint(errors + output, execution));
+        }
+        if (output.substring(marker).lines().anyMatch("0"::equals)) {
+            return new Result(Outcome.ROOT, "");
+        }
+        // An interactive login has the terminal that "requiretty" asks for.
+        return !test.withSudo() || errors.contains("must have a tty")
+                ? new Result(Outcome.SHELL, "")
+                : new Result(Outcome.FAILED, "sudo failed after a login: " + complaint(errors, execution));
+    }
+
+    private static String complaint(String text, Execution execution) {
+        return text.isBlank() ? "exit status " + execution.exit().orElse(-1) : Clean.line(text.strip(), 200);
+    }
+}
