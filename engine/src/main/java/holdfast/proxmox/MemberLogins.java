@@ -6,10 +6,10 @@ import holdfast.probe.Recall;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Whether root of one member gets in on the others, as migration, replication and shells need it.
@@ -18,20 +18,27 @@ import java.util.Optional;
  * @param isRootKeyKnown whether its root's key is among those that the cluster lets in
  * @param isHostKeyKnown whether its host key is the one that the others expect
  * @param isLinked whether root's own list of keys is the cluster's: a file in its place holds keys that are nowhere else
- * @param refused the members that it logged in to, online ones and no more than eight: nothing where that worked, otherwise
- *     what ssh says
+ * @param logins to the other online members, eight at most, and from each of these back to this one
  */
 public record MemberLogins(
-        String name,
-        boolean isRootKeyKnown,
-        boolean isHostKeyKnown,
-        boolean isLinked,
-        Map<String, Optional<String>> refused) {
+        String name, boolean isRootKeyKnown, boolean isHostKeyKnown, boolean isLinked, List<Login> logins) {
+
+    /**
+     * One login, by the members' names in the cluster.
+     *
+     * @param error what ssh printed; empty if the login worked
+     * @param timedOut whether it was ended at the time limit, which a busy node can cause
+     */
+    public record Login(String from, String to, Optional<String> error, boolean timedOut) {}
+
+    /** The exit status of timeout(1). */
+    private static final int TIMED_OUT = 124;
 
     /** The shell function {@code peer_ssh NAME ADDRESS COMMAND [OPTION]}. */
     public static final String PEER_SSH = ScriptFile.beside(MemberLogins.class, "peer-ssh.sh");
 
     private static final String LOGIN = "login ";
+    private static final String RETURN = "return ";
 
     /** A login to each member takes processes on both sides, and seconds where one does not answer. */
     public static final Probe<MemberLogins> PROBE = Probe.recalling(
@@ -45,27 +52,27 @@ public record MemberLogins(
                     answer -> Sections.parse(answer).all().values().stream().allMatch(Sections.Section::ok)));
 
     public MemberLogins {
-        refused = Collections.unmodifiableMap(new LinkedHashMap<>(refused));
+        logins = List.copyOf(logins);
     }
 
     private static MemberLogins of(Sections sections) {
-        Map<String, Optional<String>> refused = new LinkedHashMap<>();
-        sections.all().entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith(LOGIN))
-                .sorted(Map.Entry.comparingByKey())
-                .forEach(entry -> refused.put(
-                        entry.getKey().substring(LOGIN.length()),
-                        entry.getValue().ok()
-                                ? Optional.empty()
-                                : Optional.of(reason(entry.getValue().text()))));
+        String name = sections.section("name")
+                .filter(Sections.Section::ok)
+                .map(section -> section.text().strip())
+                .filter(text -> text.matches("\\S+"))
+                .orElseThrow(() -> new IllegalArgumentException("the member's name is missing"));
+        List<Login> logins = new ArrayList<>();
+        new TreeMap<>(sections.all()).forEach((key, section) -> {
+            Optional<String> error = section.ok() ? Optional.empty() : Optional.of(reason(section.text()));
+            boolean timedOut = section.exit() == TIMED_OUT;
+            if (key.startsWith(LOGIN)) {
+                logins.add(new Login(name, key.substring(LOGIN.length()), error, timedOut));
+            } else if (key.startsWith(RETURN)) {
+                logins.add(new Login(key.substring(RETURN.length()), name, error, timedOut));
+            }
+        });
         return new MemberLogins(
-                sections.section("name")
-                        .map(section -> section.text().strip())
-                        .orElseThrow(() -> new IllegalArgumentException("the member's name was not answered")),
-                isOk(sections, "root-key"),
-                isOk(sections, "host-key"),
-                isOk(sections, "linked"),
-                refused);
+                name, isOk(sections, "root-key"), isOk(sections, "host-key"), isOk(sections, "linked"), logins);
     }
 
     /** The last line: before it come banners and warnings. Where its time is over, ssh says nothing. */

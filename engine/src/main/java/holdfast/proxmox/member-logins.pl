@@ -1,11 +1,14 @@
-# Root's logins to the other members, all at once. Given: sections.pl, etc-pve.pl, and peer-ssh.sh as an argument.
+# Root's logins to the other members, all at once, and then from each of them back to this one. Given: sections.pl, etc-pve.pl, and peer-ssh.sh as an argument.
 my ($function) = @ARGV;
 mounted();
 my $members = needed("/etc/pve/.members");
 my ($me) = $members =~ /"nodename":\s*"([A-Za-z0-9-]+)"/ or give_up("/etc/pve/.members does not tell the node's name");
-my (@before, @behind, $met);
+sub files_in { my ($directory, $named) = @_; opendir(my $all, $directory) or return; return map { "$directory/$_" } sort grep { /$named/ } readdir $all }
+inputs(\join(" ", $members =~ /("[^"]+":\s*\{\s*"id"[^}]*)/g), \needed("/etc/pve/nodes/$me/ssh_known_hosts"),
+    files_in("/etc/ssh", qr/^ssh/), files_in("/etc/ssh/sshd_config.d", qr/\.conf$/), files_in("/root/.ssh", qr/^(?:id_|config|authorized_keys)/));
+my (@before, @behind, $met, $own);
 while ($members =~ /"([A-Za-z0-9-]+)":\s*\{\s*"id":\s*\d+,\s*"online":\s*1,\s*"ip":\s*"([0-9a-fA-F.:]+)"/g) {
-    if ($1 eq $me) { $met = 1 }
+    if ($1 eq $me) { ($met, $own) = (1, $2) }
     elsif ($met) { push @behind, [$1, $2] }
     else { push @before, [$1, $2] }
 }
@@ -15,20 +18,31 @@ splice @asked, 8 if @asked > 8;
 my ($begun, @running) = time;
 for my $peer (@asked) {
     my $child = open(my $in, "-|") // give_up("no process: $!");
-    if (!$child) { login(@$peer); exit 0 }
+    if (!$child) { login("login", @$peer, "true"); exit 0 }
     push @running, $in;
 }
 section("name", $me);
-for my $in (@running) { print while <$in>; close($in) or give_up("a login was cut off") }
+my @reached;
+for my $in (@running) {
+    my ($peer, $said) = (shift @asked, join "", <$in>);
+    close($in) or give_up("a login was cut off");
+    print $said;
+    push @reached, $peer if $said =~ /^#= 0\n\z/m;
+}
+# A change on this node breaks logins to it, which the others have cached, or which a member outside the inventory never tries.
+# One at a time, to stay below MaxStartups.
+for my $peer ($own ? @reached : ()) {
+    login("return", @$peer, "$function\npeer_ssh $me $own true -oLogLevel=VERBOSE") if time - $begun < 8;
+}
 # One that is turned away before sshd's greeting is tried again while there is time for it; newer clients tell that only when they are
 # verbose. No other is: a failed login is held against this member.
 sub login {
-    my ($name, $address) = @_;
+    my ($kind, $name, $address, $command) = @_;
     while (1) {
-        my ($said, $status) = output("sh", "-c", "$function\npeer_ssh \"\$1\" \"\$2\" true -oLogLevel=VERBOSE", "sh", $name, $address);
-        return section("login $name") if !$status;
+        my ($said, $status) = output("sh", "-c", "$function\npeer_ssh \"\$1\" \"\$2\" \"\$3\" -oLogLevel=VERBOSE", "sh", $name, $address, $command);
+        return section("$kind $name") if !$status;
         $said =~ s/^(?:OpenSSH_|Authenticated to |Transferred: |Bytes per second: |Killed by signal ).*\n//mg;
-        return section("login $name", $said, $status) if $said !~ /^kex_exchange_identification: /m || time - $begun > 6;
+        return section("$kind $name", $said, $status) if $said !~ /^kex_exchange_identification: /m || time - $begun > 6;
         select undef, undef, undef, 0.3 + rand 1;
     }
 }

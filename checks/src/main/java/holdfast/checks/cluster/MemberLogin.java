@@ -21,7 +21,11 @@ import holdfast.text.Clean;
 import holdfast.text.Names;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -29,7 +33,7 @@ import java.util.stream.Stream;
 
 /** Root of each member gets in on each other one by key, as Proxmox VE itself does it. */
 @CheckInfo(
-        title = "Members can log in to each other",
+        title = "Online members can log in to each other",
         problem = "Members cannot log in to each other",
         severity = Severity.HIGH,
         tags = {"availability"},
@@ -59,37 +63,49 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
 
     @Override
     public Verdict judge(List<Member<MemberLogins>> members, Policy policy) {
-        List<Refusal> refusals = new ArrayList<>();
+        Map<List<String>, Refusal> refused = new LinkedHashMap<>();
+        Set<List<String>> tried = new HashSet<>();
         List<Stranger> strangers = new ArrayList<>();
         List<String> unread = new ArrayList<>();
-        int tried = 0;
         for (Member<MemberLogins> member : members) {
             switch (member.reading()) {
                 case Reading.Unknown<MemberLogins>(var why) -> unread.add("%s: %s".formatted(member.node(), why));
                 case Reading.Known<MemberLogins>(var logins) -> {
-                    tried += logins.refused().size();
-                    logins.refused()
-                            .forEach((to, reason) ->
-                                    reason.ifPresent(why -> refusals.add(new Refusal(logins.name(), to, why))));
+                    // Both members of a pair try its login. Only a success can come from the cache, so a failure wins.
+                    for (MemberLogins.Login login : logins.logins()) {
+                        List<String> pair = List.of(login.from(), login.to());
+                        tried.add(pair);
+                        if (login.timedOut()) {
+                            unread.add("the login from %s to %s timed out"
+                                    .formatted(Clean.line(login.from(), 64), Clean.line(login.to(), 64)));
+                        } else {
+                            login.error()
+                                    .ifPresent(why ->
+                                            refused.putIfAbsent(pair, new Refusal(login.from(), login.to(), why)));
+                        }
+                    }
                     if (!logins.isRootKeyKnown() || !logins.isHostKeyKnown() || !logins.isLinked()) {
                         strangers.add(new Stranger(member.node(), logins));
                     }
                 }
             }
         }
+        List<Refusal> refusals = refused.values().stream()
+                .sorted(Comparator.comparing(Refusal::from).thenComparing(Refusal::to))
+                .toList();
         if (!refusals.isEmpty()) {
             return fail("%s", summary(refusals))
                     .expected("a login by key from each member to each other")
-                    .actual("%d of %d do not work".formatted(refusals.size(), tried))
+                    .actual("%d of %d do not work".formatted(refusals.size(), tried.size()))
                     .evidence(refusals.stream().map(Refusal::words).toList())
                     .remedy(remedy(refusals, strangers));
         }
         if (!unread.isEmpty()) {
             return unknown("%s", String.join("; ", unread));
         }
-        return tried == 0
+        return tried.isEmpty()
                 ? notApplicable("no other member is online")
-                : pass("all %d logins from member to member work", tried);
+                : pass("all %d logins from member to member work", tried.size());
     }
 
     /** One member that is behind all of it is named alone. */

@@ -110,4 +110,39 @@ final class MemberLoginTest {
     void whereNobodyElseIsOnlineThereIsNothingToTry() {
         bench(new MemberLogin(), member("pve1", Map.of())).skips("no other member is online");
     }
+
+    private static FakeSource pve3(String logins) {
+        return new FakeSource()
+                .answers(
+                        "cluster.member-logins",
+                        section("name", "pve3")
+                                + logins
+                                + section("root-key", "")
+                                + section("host-key", "", 1)
+                                + section("linked", "")
+                                + finished());
+    }
+
+    @Test
+    void failedReturnLoginOverridesThePeersCachedSuccess() {
+        bench(
+                        new MemberLogin(),
+                        member("pve1", Map.of("pve3", "")),
+                        member("pve2", Map.of()),
+                        pve3(section("login pve1", "") + section("return pve1", CHANGED, 255)))
+                .fails("root of pve1 cannot log in to pve3: Host key verification failed.")
+                .advising("on pve3: pvecm updatecerts");
+    }
+
+    @Test
+    void memberOutsideTheInventoryIsTested() {
+        bench(new MemberLogin(), pve3(section("login pve4", "") + section("return pve4", DENIED, 255)))
+                .fails("root of pve4 cannot log in to pve3");
+    }
+
+    @Test
+    void timeoutIsUnknown() {
+        bench(new MemberLogin(), pve3(section("login pve1", "", 124)))
+                .cannotTell("the login from pve3 to pve1 timed out");
+    }
 }
