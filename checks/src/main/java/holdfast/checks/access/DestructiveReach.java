@@ -9,6 +9,7 @@ import static holdfast.text.Plural.count;
 
 import holdfast.access.AccessList;
 import holdfast.access.AccessList.TokenEntry;
+import holdfast.access.Permissions.Held;
 import holdfast.access.Principal;
 import holdfast.access.Privileges;
 import holdfast.access.UserConfig;
@@ -44,8 +45,8 @@ import java.util.stream.Stream;
 
 /** Whoever gets hold of an account has what it may delete or stop; see {@link GuestReach}. */
 @CheckInfo(
-        title = "Only named administrators can delete or stop guests everywhere",
-        problem = "Others than the named administrators can delete or stop guests beyond their own",
+        title = "Only named administrators can delete or stop all guests, or prune backups",
+        problem = "Others than the named administrators can delete or stop guests, or prune backups",
         severity = Severity.HIGH,
         tags = {"acl", "tokens", "guests"},
         references = {
@@ -89,7 +90,7 @@ public final class DestructiveReach implements AccessCheck {
         return list instanceof Reading.Unknown<Optional<AccessList>>(var why)
                 ? unknown("which guests each token is meant for cannot be told: %s", why)
                 : pass(
-                        "nobody but the named administrators can delete or stop guests beyond his own: %s",
+                        "only the named administrators can delete or stop all guests, or prune backups: %s",
                         names(Stream.concat(Stream.of(UserConfig.ROOT), policy.access().administrators().stream())
                                 .distinct()
                                 .toList()));
@@ -111,6 +112,7 @@ public final class DestructiveReach implements AccessCheck {
      * @param deleted guests
      * @param stopped guests
      * @param forGood whether the backups of deleted guests can go, too
+     * @param pruned the storages outside the scope on which backups can be pruned
      */
     private record Excess(
             List<Principal> subjects,
@@ -118,12 +120,22 @@ public final class DestructiveReach implements AccessCheck {
             GuestReach reach,
             Set<Integer> deleted,
             Set<Integer> stopped,
-            boolean forGood) {
+            boolean forGood,
+            List<String> pruned) {
+
+        /** Whether the privileges on guests reach too far, and not only those on storages. */
+        boolean reachesGuests() {
+            return forGood || !deleted.isEmpty() || !stopped.isEmpty();
+        }
+
+        Stream<Held> pruningRoles() {
+            return pruned.stream().flatMap(storage -> reach.pruned().getOrDefault(storage, Set.of()).stream());
+        }
 
         Severity severity() {
             return forGood
                     ? Severity.CRITICAL
-                    : deleted.isEmpty() && scope.isEmpty()
+                    : deleted.isEmpty() && scope.isEmpty() && pruned.isEmpty()
                             // What was stopped is started again.
                             ? Severity.MEDIUM
                             : Severity.HIGH;
@@ -136,6 +148,14 @@ public final class DestructiveReach implements AccessCheck {
 
         /** The entries that reach too far. */
         List<Grant> entries() {
+            return Stream.concat(
+                            reachesGuests() ? guestEntries().stream() : Stream.empty(),
+                            pruningRoles().flatMap(held -> held.grants().stream()))
+                    .distinct()
+                    .toList();
+        }
+
+        private List<Grant> guestEntries() {
             List<Grant> all = Stream.concat(
                             rights().grants().stream(),
                             stopped.isEmpty() ? Stream.empty() : reach.stop().grants().stream())
@@ -159,9 +179,7 @@ public final class DestructiveReach implements AccessCheck {
         alike(access, policy, list).forEach((alike, subjects) -> {
             Excess excess =
                     excess(access, alike.scope(), subjects, GuestReach.of(access, subjects.get(0), guests, storages));
-            if (excess.forGood()
-                    || !excess.deleted().isEmpty()
-                    || !excess.stopped().isEmpty()) {
+            if (excess.reachesGuests() || !excess.pruned().isEmpty()) {
                 found.add(excess);
             }
         });
@@ -178,7 +196,10 @@ public final class DestructiveReach implements AccessCheck {
                 reach,
                 deleted,
                 beyond(access, scope, reach.stop(), reach.guests()),
-                reach.withoutBackups().stream().anyMatch(guest -> everywhere || deleted.contains(guest)));
+                reach.withoutBackups().stream().anyMatch(guest -> everywhere || deleted.contains(guest)),
+                reach.pruned().keySet().stream()
+                        .filter(storage -> !isIn(scope, "/storage/" + storage))
+                        .toList());
     }
 
     private static Set<Integer> beyond(Access access, List<String> scope, Rights rights, int guests) {
@@ -374,6 +395,10 @@ public final class DestructiveReach implements AccessCheck {
     }
 
     private static String could(Excess excess) {
+        return excess.reachesGuests() ? couldToGuests(excess) : "can prune the backups on " + names(excess.pruned());
+    }
+
+    private static String couldToGuests(Excess excess) {
         String which = !excess.scope().isEmpty() && !(excess.deleted().isEmpty() && excess.forGood())
                 ? "guests outside of its scope (%s)".formatted(names(excess.scope()))
                 : excess.rights().on().size() == excess.reach().guests() ? "all guests" : "guests all over the cluster";
@@ -385,15 +410,18 @@ public final class DestructiveReach implements AccessCheck {
     private static String evidence(Access access, Excess excess) {
         GuestReach reach = excess.reach();
         List<String> said = new ArrayList<>();
-        said.add("%s on %s of %s by %s"
-                .formatted(
-                        excess.rights().privilege(),
-                        VolatileText.of(excess.rights().on().size()),
-                        VolatileText.text(count(reach.guests(), "guest", "guests")),
-                        excess.rights().by().stream()
-                                .map(held -> "%s on %s".formatted(held.role(), held.source()))
-                                .distinct()
-                                .collect(Collectors.joining("; "))));
+        if (excess.reachesGuests()) {
+            said.add("%s on %s of %s by %s"
+                    .formatted(
+                            excess.rights().privilege(),
+                            VolatileText.of(excess.rights().on().size()),
+                            VolatileText.text(count(reach.guests(), "guest", "guests")),
+                            roles(excess.rights().by().stream())));
+        }
+        if (!excess.pruned().isEmpty()) {
+            said.add(
+                    "%s on %s by %s".formatted(GuestReach.PRUNE, names(excess.pruned()), roles(excess.pruningRoles())));
+        }
         if (!excess.scope().isEmpty() && !excess.deleted().isEmpty()) {
             said.add("out of scope: "
                     + names(excess.deleted().stream().map(String::valueOf).toList()));
@@ -409,6 +437,12 @@ public final class DestructiveReach implements AccessCheck {
             said.add("where backups lie could not be read: " + why);
         }
         return String.join("; ", said);
+    }
+
+    private static String roles(Stream<Held> roles) {
+        return roles.map(held -> "%s on %s".formatted(held.role(), held.source()))
+                .distinct()
+                .collect(Collectors.joining("; "));
     }
 
     /** What the policy says where it is right. */

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -21,6 +22,7 @@ import java.util.TreeSet;
  *
  * <ul>
  *   <li>All guests of a node are stopped with {@code VM.PowerMgmt} on {@code /} (pve-manager API2/Nodes.pm, {@code stopall}).
+ *   <li>Any guest is stopped through HA with {@code Sys.Console} on {@code /} (pve-ha-manager API2/HA/Resources.pm, {@code create}).
  *   <li>A guest is deleted with {@code VM.Allocate} on {@code /vms/ID} ({@code destroy_vm} in API2/Qemu.pm and API2/LXC.pm),
  *       and stopped with {@code VM.PowerMgmt} there ({@code vm_stop} in API2/Qemu.pm and API2/LXC/Status.pm).
  *   <li>A guest's backup is deleted with {@code VM.Backup} on {@code /vms/ID} and {@code Datastore.AllocateSpace} on {@code
@@ -35,6 +37,7 @@ import java.util.TreeSet;
  * @param withoutBackups those of the deleted ones whose backups can be deleted, too
  * @param storages where those backups lie
  * @param servers storages of Proxmox Backup Server where it asks for the same
+ * @param pruned the storages on which the backups of all guests can be pruned, with the roles that allow it
  */
 record GuestReach(
         Rights delete,
@@ -42,10 +45,15 @@ record GuestReach(
         int guests,
         SortedSet<Integer> withoutBackups,
         List<String> storages,
-        List<String> servers) {
+        List<String> servers,
+        SortedMap<String, Set<Held>> pruned) {
 
     /** Where an entry is about all guests, and those to come. */
     static final Set<String> EVERYWHERE = Set.of("/", "/pool", "/vms");
+
+    static final String PRUNE = "Datastore.Allocate";
+
+    private static final String HA = "Sys.Console";
 
     /**
      * A privilege on guests.
@@ -58,8 +66,8 @@ record GuestReach(
     record Rights(String privilege, SortedSet<Integer> on, Set<Held> by, Set<Held> limits) {
 
         /**
-         * Whether it is about the cluster and not about something in it: who has it on one pool or guest looks after that, even
-         * where there is no other.
+         * Whether it is about the cluster and not about something in it: a right on the only guest is not, but one on a pool
+         * that holds all guests is.
          */
         boolean isEverywhere(int guests) {
             return isEverywhere(by, guests) && isEverywhere(limits, guests);
@@ -68,7 +76,9 @@ record GuestReach(
         private boolean isEverywhere(Set<Held> roles, int guests) {
             Set<String> places = new TreeSet<>();
             roles.forEach(held -> held.grants().forEach(grant -> places.add(grant.path())));
-            return places.stream().anyMatch(EVERYWHERE::contains) || (on.size() == guests && places.size() > 1);
+            return places.stream().anyMatch(EVERYWHERE::contains)
+                    || (on.size() == guests
+                            && (places.size() > 1 || places.stream().anyMatch(path -> path.startsWith("/pool/"))));
         }
 
         List<Grant> grants() {
@@ -100,10 +110,11 @@ record GuestReach(
             }
         }
         Effective above = access.permissions().at(subject, "/");
-        if (above.has(stop.privilege())) {
-            guests.forEach(guest -> add(access, stop, guest, above));
-            owner.ifPresent(
-                    user -> give(access, stop.privilege(), access.permissions().at(user, "/"), stop.limits()));
+        Rights stopAll = above.has(stop.privilege()) || !above.has(HA) ? stop : rights(HA, owner);
+        if (above.has(stopAll.privilege())) {
+            guests.forEach(guest -> add(access, stopAll, guest, above));
+            owner.ifPresent(user ->
+                    give(access, stopAll.privilege(), access.permissions().at(user, "/"), stopAll.limits()));
         }
         List<String> storages = new ArrayList<>();
         List<String> servers = new ArrayList<>();
@@ -114,7 +125,35 @@ record GuestReach(
             }
         });
         return new GuestReach(
-                delete, stop, guests.size(), storages.isEmpty() ? new TreeSet<>() : backups, storages, servers);
+                delete,
+                stopAll,
+                guests.size(),
+                storages.isEmpty() ? new TreeSet<>() : backups,
+                storages,
+                servers,
+                pruned(access, subject, guests, backupStorages.keySet()));
+    }
+
+    /** A storage that comes with a pool is that pool's own, unless the pool holds all guests. */
+    private static SortedMap<String, Set<Held>> pruned(
+            Access access, Principal subject, List<Guest> guests, Set<String> storages) {
+        SortedMap<String, Set<Held>> pruned = new TreeMap<>();
+        for (String storage : storages) {
+            Effective effective = access.permissions().at(subject, "/storage/" + storage);
+            Set<Held> roles = new LinkedHashSet<>();
+            if (effective.has(PRUNE)) {
+                give(access, PRUNE, effective, roles);
+            }
+            roles.removeIf(held -> held.grants().stream()
+                    .allMatch(grant -> access.config().pools().values().stream()
+                            .anyMatch(pool -> pool.path().equals(grant.path())
+                                    && !guests.stream()
+                                            .allMatch(guest -> pool.guests().contains(guest.id())))));
+            if (!roles.isEmpty()) {
+                pruned.put(storage, roles);
+            }
+        }
+        return pruned;
     }
 
     /** Whose rights limit those of a token; root's have no limit. */

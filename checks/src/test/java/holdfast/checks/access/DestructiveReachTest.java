@@ -25,7 +25,7 @@ final class DestructiveReachTest {
     void aWellKeptClusterPasses() {
         bench(new DestructiveReach(), wellKept().source())
                 .under(SomeAccess.POLICY)
-                .passes("nobody but the named administrators can")
+                .passes("only the named administrators can")
                 .neverPassesUnread();
     }
 
@@ -96,9 +96,11 @@ final class DestructiveReachTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                // A tenant, and a token that makes and deletes guests in its own pool, though that holds all there are.
-                "pool:t1::100,101,102::\nacl:1:/pool/t1:alice@pve:PVEAdmin:\nacl:1:/storage:alice@pve:PVEDatastoreUser:\n",
-                "pool:t1::100::\npool:t1/ci::101,102::\nacl:1:/pool/t1:bob@pve,bob@pve!ci:PVEVMAdmin:\nacl:1:/storage:bob@pve,bob@pve!ci:PVEDatastoreAdmin:\n",
+                // A tenant, and a token that creates and deletes guests in its own pool.
+                "pool:t1::100,101::\nacl:1:/pool/t1:alice@pve:PVEAdmin:\nacl:1:/storage:alice@pve:PVEDatastoreUser:\n",
+                "pool:t1::100::\npool:t1/ci::101::\nacl:1:/pool/t1:bob@pve,bob@pve!ci:PVEVMAdmin:\nacl:1:/storage:bob@pve,bob@pve!ci:PVEDatastoreUser:\n",
+                // A tenant's own backup storage.
+                "pool:t1::100:local:\nacl:1:/pool/t1:alice@pve:PVEAdmin:\n",
                 // What makes backups, and what looks.
                 "role:Backup:VM.Audit,VM.Backup,Datastore.AllocateSpace,Datastore.Audit:\nacl:1:/:bob@pve,bob@pve!ci:Backup:\n",
                 "acl:1:/:alice@pve:PVEAuditor:\n",
@@ -214,5 +216,30 @@ final class DestructiveReachTest {
                 .under(list("[/pool/ci]", "[]"))
                 .failsAs(Severity.CRITICAL, "root@pam!ci can delete all guests and their backups")
                 .refusesToMend("root@pam!ci can give itself every right");
+    }
+
+    @Test
+    void poolWithAllGuestsReachesAllGuests() {
+        among(
+                        "pool:all::100,101,102::\nacl:1:/pool/all:alice@pve:PVEVMAdmin:\nacl:1:/storage/local:alice@pve:PVEDatastoreUser:\n")
+                .failsAs(Severity.CRITICAL, "alice@pve can delete all guests and their backups");
+        among("pool:t1::100::\npool:t1/ci::101,102::\nacl:1:/pool/t1:bob@pve,bob@pve!ci:PVEVMAdmin:\n")
+                .failsAs(Severity.HIGH, "bob@pve!ci can delete all guests");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/storage", "/storage/local"})
+    void pruningNeedsNoPrivilegeOnGuests(String path) {
+        among("acl:1:%s:alice@pve:PVEDatastoreAdmin:\n".formatted(path))
+                .failsAs(Severity.HIGH, "alice@pve can prune the backups on local")
+                .showing("Datastore.Allocate on local by PVEDatastoreAdmin on " + path)
+                .advising("pveum acl delete '%s' --users 'alice@pve'".formatted(path));
+    }
+
+    @Test
+    void haCanStopEveryGuest() {
+        among("role:Console:Sys.Console:\nacl:1:/:alice@pve:Console:\n")
+                .failsAs(Severity.MEDIUM, "alice@pve can stop all guests")
+                .showing("Sys.Console on 3 of 3 guests");
     }
 }
