@@ -16,6 +16,9 @@ import java.util.stream.Stream;
  */
 public sealed interface Verdict {
 
+    /** Starts the message of a check that is skipped because it has too little history. */
+    String COLLECTING = "collecting data";
+
     String because();
 
     /** All that the verdict says, without its measurements: two verdicts of the same likeness tell no change. */

@@ -1,12 +1,11 @@
 package holdfast.checks.access;
 
+import static holdfast.check.Verdict.notApplicable;
 import static holdfast.check.Verdict.pass;
-import static holdfast.check.Verdict.unknown;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.names;
 import static holdfast.checks.access.Access.violation;
-import static holdfast.text.Plural.count;
 
 import holdfast.check.Verdict;
 import holdfast.memory.Memory;
@@ -71,10 +70,10 @@ final class Unused {
             return pass("%s was used within %d days, or is newer", all, wanted);
         }
         if (since.isAfter(limit)) {
-            return unknown(
-                    "who used the API is known since %s, for %s, and the policy asks for %d (access.unused_days): whether anybody used %s before cannot be told; each stored scan remembers what the logs forget after about a week",
-                    VolatileText.text(since.toString()),
-                    VolatileText.text(count(today.toEpochDay() - since.toEpochDay(), "day", "days")),
+            return notApplicable(
+                    "%s, day %s of %d: no use of %s so far; each stored scan adds to the history",
+                    Verdict.COLLECTING,
+                    VolatileText.of(today.toEpochDay() - since.toEpochDay()),
                     wanted,
                     names(unused.keySet().stream().map(Account::id).toList()));
         }

@@ -13,8 +13,8 @@ import java.util.SortedSet;
 
 /** A token that nobody uses is a key whose loss nobody notices. */
 @CheckInfo(
-        title = "Every API token is used",
-        problem = "An API token is not used",
+        title = "Every API token was used recently",
+        problem = "An API token was not used recently",
         severity = Severity.LOW,
         tags = {"tokens", "hygiene"},
         references = {

@@ -11,8 +11,8 @@ import java.util.List;
 
 /** Proxmox VE does not keep a last login: the access log does for about a week, and stored scans remember what it said. */
 @CheckInfo(
-        title = "Every enabled user is used",
-        problem = "An enabled user is not used",
+        title = "Every enabled user has used the API recently",
+        problem = "An enabled user has not used the API recently",
         severity = Severity.LOW,
         tags = {"accounts", "hygiene"},
         references = {

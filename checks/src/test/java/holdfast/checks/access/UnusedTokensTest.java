@@ -34,8 +34,8 @@ final class UnusedTokensTest {
     }
 
     @Test
-    void untilTheLogsAreKnownForLongEnoughItCannotBeTold() {
+    void shortHistoryIsReportedAsCollectingData() {
         bench(new UnusedTokens(), wellKept().log(log("alice@pve")).source())
-                .cannotTell("whether anybody used alice@pve!backup before cannot be told");
+                .skips("collecting data, day 10 of 90: no use of alice@pve!backup");
     }
 }

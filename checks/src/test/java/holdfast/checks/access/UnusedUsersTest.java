@@ -66,8 +66,7 @@ final class UnusedUsersTest {
     void aLogThatDoesNotReachBackFarEnoughTellsWhoWasThereAndNobodyElse() {
         bench(new UnusedUsers(), wellKept().source()).passes("used within 90 days");
         bench(new UnusedUsers(), wellKept().log(log("alice@pve", "carol@pve")).source())
-                .cannotTell(
-                        "who used the API is known since 2026-11-12, for 10 days, and the policy asks for 90 (access.unused_days): whether anybody used bob@pve before cannot be told");
+                .skips("collecting data, day 10 of 90: no use of bob@pve");
     }
 
     @Test
@@ -124,7 +123,7 @@ final class UnusedUsersTest {
         bench(
                         new UnusedUsers(),
                         remembering(89, Map.of(), Map.of("bob@pve", 89)).source())
-                .cannotTell("known since 2026-08-25, for 89 days");
+                .skips("day 89 of 90");
     }
 
     @Test

@@ -2,6 +2,7 @@ package holdfast.cli.scan;
 
 import holdfast.check.Check;
 import holdfast.check.Severity;
+import holdfast.check.Verdict;
 import holdfast.checks.Catalogue;
 import holdfast.cli.console.Steps;
 import holdfast.cli.console.Terminal;
@@ -97,6 +98,7 @@ final class Overview {
             wrapped("and %d more causes of doubt: --all names them".formatted(doubts.size() - DOUBTS));
             out.println();
         }
+        collecting(run);
         silent(run);
         foreign(run);
         if (isWell(run, reasons)) {
@@ -244,6 +246,24 @@ final class Overview {
         // The message quotes the first line.
         evidence.stream().skip(1).limit(SENTENCES).map(Clean::line).forEach(this::wrapped);
         out.println();
+    }
+
+    /** Other skipped checks are not shown, but these will have a result later. */
+    private void collecting(Run run) {
+        List<String> lines = Stream.concat(
+                        run.clusters().stream().flatMap(cluster -> cluster.findings().stream()),
+                        run.nodes().stream().flatMap(node -> node.findings().stream()))
+                .filter(finding -> finding.status() == Finding.Status.SKIP
+                        && finding.message().startsWith(Verdict.COLLECTING))
+                .map(finding ->
+                        Clean.line(finding.check() + ": " + finding.message().replaceFirst(":.*", "")))
+                .distinct()
+                .limit(DOUBTS)
+                .toList();
+        lines.forEach(line -> out.println("  %s %s".formatted(signs.of(Finding.Status.SKIP), line)));
+        if (!lines.isEmpty()) {
+            out.println();
+        }
     }
 
     private void silent(Run run) {
