@@ -1,5 +1,6 @@
 package holdfast.access;
 
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -46,11 +47,11 @@ public record AccessLog(
      * @param who a user or token id, or {@code -}
      * @param address where the calls came from; an IPv4 address without {@code ::ffff:}
      * @param calls how many
-     * @param refused how many of them were answered with 401 or 403
+     * @param refused how many of them were answered with 401; a 403 shows that the caller has valid credentials
      */
     public record Use(String who, String address, LocalDate day, long calls, long refused) {
 
-        /** Whether somebody was known and got an answer. */
+        /** Whether the caller was authenticated. */
         public boolean letIn() {
             return calls > refused && !who.equals("-");
         }
@@ -83,13 +84,16 @@ public record AccessLog(
      * About a second for each hundred megabytes of log, packed or not; of a log that was counted before, only of what came
      * after that.
      */
-    public static final Probe<AccessLog> PROBE = Probe.recalling(
+    private static final Probe<AccessLog> COUNT = Probe.recalling(
             Probe.any(
                     "access.log",
                     Perl.command(ScriptFile.beside(AccessLog.class, "log.pl"), "" + ROWS, "" + BYTES),
                     Duration.ofSeconds(20),
                     output -> output.ok() ? parse(output.stdout()) : Reading.unknown("%s", output.complaint())),
             new Recall.Continued(LogCount::end, LogCount::together));
+
+    public static final Probe<AccessLog> PROBE = ExpectedLines.of(
+            COUNT, "access.log", "(?:at|continued|day|use|login|browser)\t.*|whole|partly|cut|bad|end");
 
     public AccessLog {
         uses = List.copyOf(uses);

@@ -1,5 +1,6 @@
 package holdfast.access;
 
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.ScriptFile;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -67,11 +69,12 @@ public record FailedLogins(
 
     /** @param hours how far back */
     public static Probe<FailedLogins> probe(int hours) {
-        return Probe.command(
+        Probe<FailedLogins> probe = Probe.command(
                 "access.failed-logins",
                 Perl.command(SCRIPT, Integer.toString(hours), TEST_ADDRESS),
                 Duration.ofSeconds(20),
                 output -> parse(Sections.parse(output.stdout()).finished()));
+        return ExpectedLines.of(probe, "access.failed-logins", Map.of("unrecognized", ""));
     }
 
     private static FailedLogins parse(Sections sections) {
@@ -106,6 +109,7 @@ public record FailedLogins(
 
     private static String text(Sections sections, String name) {
         return sections.section(name)
+                .filter(Sections.Section::ok)
                 .map(Sections.Section::text)
                 .orElseThrow(() -> new IllegalArgumentException("the answer about failed logins lacks " + name))
                 .strip();

@@ -29,7 +29,7 @@ final class LogCount {
         for (String row : count.split("\n")) {
             if (row.startsWith("at\t")) {
                 end = row.substring(3);
-            } else if (row.equals("cut") || row.equals("bad")) {
+            } else if (row.equals("cut") || row.equals("bad") || row.startsWith("unrecognized\t")) {
                 return "";
             }
         }

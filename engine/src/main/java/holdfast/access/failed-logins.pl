@@ -14,11 +14,31 @@ while (<$in>) {
     $lines++;
     my ($time, $program, $pid, $said) = /^(\d+)\.\d+ \S+ ([a-z-]+)\[(\d+)\]: (.*)/ or next;
     $since = $time;
-    push @words, [$time, $program, $pid, $said] if $said =~ /^(?:Accepted|Failed|Invalid|Connection|Disconnected|authentication failure)/;
+    push @words, [$time, $program, $pid, $said] if $said =~ /^(?:Accepted|Failed|Invalid|Connection|Disconnect|authentication failure|<root\@pam> successful auth)/;
 }
 close($in) or give_up("journalctl ended with status " . ($? >> 8));
 my %failed = map { $_->[2] => 1 } grep { $_->[3] =~ /^Failed (?:password|keyboard)/ } @words;
-my (%count, %first, %last, %tried, %row, %broken, %unstopped);
+my (%count, %first, %last, %tried, %row, %broken, %unstopped, %guessed, %unrecognized, $tickets);
+# The addresses that received a ticket in the three seconds from this time on. The journal has no address for a successful API login.
+# The web interface gets status 200 for a failure, too, but a much shorter response.
+sub ticket_holders {
+    my ($time) = @_;
+    if (!$tickets) {
+        $tickets = {};
+        for my $file (map { "/var/log/pveproxy/access.log$_" } ".1", "") {
+            open(my $log, "<", $file) or next;
+            while (my $line = <$log>) {
+                next if index($line, "/access/ticket") < 0;
+                my ($address, $when, $length) = $line =~ m{^(?:::ffff:)?(\S+) - \S+ \[(\S+) \S+ "POST /api2/\w+/access/ticket[ ?/].*" 200 (\d+)$} or next;
+                $tickets->{$when}{$address} = 1 if $length > 300;
+            }
+        }
+    }
+    return map {
+        my @at = localtime($time + $_);
+        keys %{$tickets->{sprintf "%02d/%02d/%04d:%02d:%02d:%02d", $at[3], $at[4] + 1, $at[5] + 1900, @at[2, 1, 0]} // {}};
+    } 0 .. 2;
+}
 for (reverse @words) {
     my ($time, $program, $pid, $said) = @$_;
     my ($kind, $user, $address, $worked);
@@ -28,13 +48,18 @@ for (reverse @words) {
         if ($said =~ /^Accepted (?:password|keyboard-interactive\/pam) for (.*) from (\S+) port \d+(?: ssh2)?$/) { ($user, $address, $worked) = ($1, $2, 1) }
         elsif ($said =~ /^Failed (?:password|keyboard-interactive\/pam) for (?:invalid user )?(.*) from (\S+) port \d+(?: ssh2)?$/) { ($user, $address) = ($1, $2) }
         # Where no password is taken, a guess is a connection that ends too soon.
-        elsif ($said =~ /^(?:Invalid user (.*) from|(?:Connection closed by|Connection reset by|Disconnected from) (?:invalid|authenticating) user (.*)) (\S+) port \d+(?: \[preauth\])?$/) {
+        elsif ($said =~ /^(?:Invalid user (.*) from|(?:Connection closed by|Connection reset by|Disconnected from|Disconnecting) (?:invalid|authenticating) user (.*)) (\S+) port \d+(?:: Too many authentication failures)?(?: \[preauth\])?$/) {
             ($user, $address) = ($1 // $2, $3);
             next if $failed{$pid} || $tried{$pid}++;
-        } else { next }
+        } else { $unrecognized{"$program: $1"}++ if $said =~ /^((?:Accepted|Failed) (?:password|keyboard-interactive))/; next }
     } elsif ($said =~ /^authentication failure; rhost=(?:::ffff:)?(\S+) user=(.*) msg=/) { ($kind, $address, $user) = ("api", $1, $2) }
-    elsif ($said =~ /^authentication failure: (?:invalid token|token )/) { ($kind, $address, $user) = ("token", "-", "-") }
-    else { next }
+    elsif ($said =~ /^<root\@pam> successful auth for user '(.*)'$/) { ($kind, $address, $user, $worked) = ("api", "-", $1, 1) }
+    # A browser with an expired ticket is not guessing. Every other refusal of pveproxy is about a token or its user.
+    elsif ($said =~ /^authentication failure: /) {
+        next if $said =~ s/'[^']*'//gr =~ /ticket|csrf/i;
+        ($kind, $address, $user) = ("token", "-", "-");
+    }
+    else { $unrecognized{"$program: authentication failure"}++ if $said =~ /^authentication failure/; next }
     next if $address eq $test_address || $address !~ /^(?:-|[0-9a-fA-F.:]+(?:%\w+)?)$/;
     if ($kind eq "api" && !$known{"root\@pam"}) {
         # It may hang; whom it would tell stays nameless then.
@@ -44,6 +69,18 @@ for (reverse @words) {
     }
     $user = "-" unless $known{$user};
     my $who = "$kind\t$address";
+    if ($worked && $kind eq "api") {
+        my %before = map { $_ => scalar grep { $_ > $time - 3600 } @{$row{"api\t$_"} // []} } keys %guessed;
+        my @suspects = grep { $before{$_} >= 10 } keys %before or next;
+        # Without the access log, a success counts for the addresses that failed for the same user.
+        my %holders = map { $_ => 1 } ticket_holders($time);
+        for (grep { %holders ? $holders{$_} : $guessed{$_}{$user} } @suspects) {
+            $broken{"$user\t$_\t$time"} = $before{$_};
+            delete $row{"api\t$_"};
+            delete $guessed{$_};
+        }
+        next;
+    }
     if ($worked) {
         # Many failures within the hour before it: somebody may have guessed right.
         my $before = grep { $_ > $time - 3600 } @{$row{$who} // []};
@@ -55,6 +92,7 @@ for (reverse @words) {
         my $row = $row{$who} //= [];
         push @$row, $time;
         shift @$row while @$row > $many || $row->[0] < $time - 3600;
+        $guessed{$address}{$user} = 1 if $kind eq "api" && @$row >= 10;
         # A ban of ten minutes after every five failures leaves thirty in an hour.
         $unstopped{$who} = $row->[0] if @$row == $many;
     }
@@ -71,4 +109,6 @@ section("broken", join "", map { "$_\t$broken{$_}\n" } sort keys %broken);
 section("unstopped", join "", map { "$_\t$unstopped{$_}\n" } sort keys %unstopped);
 section("since", $lines >= $most ? $since : time - $hours * 3600);
 section("left", $left);
+# Not the lines themselves: they can hold a password that was typed as a name.
+section("unrecognized", join "", map { "$unrecognized{$_} journal lines of an unknown format start with $_\n" } sort keys %unrecognized);
 section("finished");

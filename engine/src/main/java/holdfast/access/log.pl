@@ -10,7 +10,7 @@ opendir(my $all, $folder) or give_up("$folder: $!");
 my @rotated = sort { (stat "$folder/$b")[9] <=> (stat "$folder/$a")[9] || $a cmp $b } grep { /^access\.log[.-]/ } readdir $all;
 my ($keep) = (slurp("/etc/logrotate.d/pve") // "") =~ /^\s*rotate\s+(\d+)/m;
 my $whole = defined $keep && @rotated < $keep;
-my ($read, %uses, %days, %count, $partly, $cut, $bad) = 0;
+my ($read, %uses, %days, %count, $partly, $cut, $bad, $unparsed) = 0;
 my %login = map { /^([0-9a-fA-F:.]+)=(\d+)$/ ? ($1 => $2) : () } @waiting;
 my %browser;
 my $nobody = ["-", 0, 0, 1, {}];
@@ -21,7 +21,11 @@ my %own = map { $_ => 1 } own_addresses();
 # What is counted of lines that begin so, or nothing where they are none of pveproxy's.
 sub counted {
     my ($start) = @_;
-    my ($address, $who, $day, $month, $year) = $start =~ m{^([0-9a-fA-F:.]+) - (\S+) \[(\d\d)/(\d\d)/(\d{4})$} or return;
+    my ($address, $who, $day, $month, $year) = $start =~ m{^([0-9a-fA-F:.]+) - (\S+) \[(\d\d)/(\d\d)/(\d{4})$} or do {
+        # A crash leaves NUL bytes, the last line may still be written, and a client that has gone has no address.
+        $unparsed++ if !/\0|^- - / && /\S.*\n/;
+        return;
+    };
     return if $who ne "-" && (length $who > 1000 || $who !~ m{^[^:/]+\@[A-Za-z][A-Za-z0-9._!-]+$});
     $address =~ s/^::ffff://i;
     $address = "127.0.0.1" if $own{lc $address};
@@ -120,7 +124,7 @@ for my $file (@newer ? reverse @newer : (@plain, @packed ? [@packed] : ())) {
         my $use = $uses{$start} // counted($start) // next;
         $use->[1]++;
         my $status = substr $_, 2 + rindex($_, '"'), 3;
-        $use->[2]++ if $status eq "401" || $status eq "403";
+        $use->[2]++ if $status eq "401";
         watch($use, $_, $start, $status) if $use->[3];
     }
     if (!ref $file && $file eq $all[0]) {
@@ -147,4 +151,5 @@ print "whole\n" if $whole;
 print "partly\n" if $partly;
 print "cut\n" if $cut;
 print "bad\n" if $bad;
+print "unrecognized\t$unparsed lines in $folder are not in pveproxy's format\n" if $unparsed;
 print "end\n";

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 
 /** Nobody guesses passwords or tokens, and nobody has guessed right. */
 @CheckInfo(
-        title = "Few logins fail",
-        problem = "Somebody guesses passwords or tokens",
+        title = "The journal shows few failed logins",
+        problem = "Passwords or tokens are being guessed",
         severity = Severity.MEDIUM,
         proxmoxOnly = false,
         tags = {"access", "logging"},

@@ -8,6 +8,8 @@ import holdfast.lab.embedded.PracticeCluster;
 import holdfast.report.FailedLoginsReport;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -82,6 +84,51 @@ final class AccessFailuresTest {
             assertThat(scan.message("pve1", "host.brute-force")).contains("is shut out now");
             assertThat(run(cluster, "access", "failures").out())
                     .contains("password accepted on pve1: root from 203.0.113.9");
+        }
+    }
+
+    private String authFailures(PracticeCluster cluster) throws IOException {
+        cluster.node(1).file("/state/journal", journal.toString());
+        return run(cluster, "scan", "--store", "none", "--checks", "logging.*", "--format", "json")
+                .message("pve1", "logging.auth-failures");
+    }
+
+    private String ticket(String address, int length) {
+        return "::ffff:%s - - [%s] \"POST /api2/extjs/access/ticket HTTP/1.1\" 200 %d\n"
+                .formatted(
+                        address,
+                        DateTimeFormatter.ofPattern("dd/MM/uuuu:HH:mm:ss xx")
+                                .format(Instant.ofEpochSecond(time).atZone(ZoneId.systemDefault())),
+                        length);
+    }
+
+    @Test
+    void webLoginAfterManyFailuresCountsOnlyFromTheSameAddress() throws IOException {
+        for (int i = 0; i < 15; i++) {
+            line("pvedaemon", "authentication failure; rhost=::ffff:203.0.113.9 user=root@pam msg=invalid credentials");
+        }
+        line("pvedaemon", "<root@pam> successful auth for user 'root@pam'");
+        String log = "/var/log/pveproxy/access.log";
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            cluster.node(1).file(log, ticket("203.0.113.9", 77) + ticket("192.0.2.7", 780));
+            assertThat(authFailures(cluster)).contains("at most 15 failed logins");
+
+            cluster.node(1).file(log, ticket("203.0.113.9", 780));
+            assertThat(authFailures(cluster)).contains("root@pam on pve1 from 203.0.113.9, after 15 failures");
+        }
+    }
+
+    @Test
+    void revokedTokensAreCountedAndUnknownFormatsAreReported() throws IOException {
+        line("pveproxy", "authentication failure: no such token 'ticket' for user 'ci@pve'");
+        line("pveproxy", "authentication failure: 401 permission denied - invalid PVE ticket");
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            assertThat(authFailures(cluster)).contains("at most 1 failed logins");
+
+            line("sshd", "Failed password for hunter2 at 203.0.113.9");
+            assertThat(authFailures(cluster))
+                    .contains("unrecognized input", "sshd: Failed password")
+                    .doesNotContain("hunter2");
         }
     }
 }
