@@ -86,6 +86,14 @@ public record AccessFiles(
 
     private static final Pattern DIGEST = Pattern.compile("([0-9a-f]{64}|absent)\\s+(\\S+)");
 
+    /** The expected lines of the sections that most checks depend on. */
+    public static final Map<String, String> LINES = Map.of(
+            "realms",
+                    "(?:%s)(?:\\s.*)?|(?:%s): \\S+"
+                            .formatted(String.join("|", Realm.TOLD), String.join("|", Realm.TYPES)),
+            "backups", "\\S+\\t\\S+",
+            "digests", "(?:[0-9a-f]{64}|absent) +(?:user|domains|datacenter)\\.cfg");
+
     public AccessFiles {
         realms = Collections.unmodifiableMap(new TreeMap<>(realms));
         digests = Collections.unmodifiableMap(new TreeMap<>(digests));

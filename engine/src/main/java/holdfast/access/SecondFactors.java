@@ -53,6 +53,9 @@ public record SecondFactors(Map<String, OfUser> users) {
         }
     }
 
+    /** The rows of the known types of factor. */
+    public static final String LINES = "lock\\t.*|factor\\t\\S+\\t(?:totp|webauthn|yubico|u2f|x|recovery)\\t.*";
+
     public static final OfUser NONE = new OfUser(List.of(), false, 0);
 
     public SecondFactors {

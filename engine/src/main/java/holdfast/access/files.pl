@@ -35,7 +35,7 @@ sub realms {
             my ($type, $name) = /^(.*):[ \t]*(.*?)[ \t\r]*$/ or next;
             next if $type eq "" || $name eq "" || "$type$name" =~ /[ \t]/;
             ($inside, $known) = (1, $types->{lc $type});
-            $said .= lc($type) . ": $name\n" if $known;
+            $said .= $known ? lc($type) . ": $name\n" : "a realm of an unknown type\n";
             next;
         }
         next if !$known || !/^[ \t]/;
@@ -74,6 +74,8 @@ sub factors {
                     push @rows, ["factor", $who, $type, !exists $_->{enable} || $_->{enable} ? 1 : 0, $number->($_->{created}), 1];
                 }
             }
+            push @rows, ["factor", $who, "unknown-type", 0, 0, 1]
+                if grep { ref $has->{$_} && ref $has->{$_} ne "JSON::PP::Boolean" && !/^(?:totp|webauthn|yubico|u2f|recovery)$/ } keys %$has;
             my $keys = $has->{recovery};
             next unless ref $keys eq "HASH";
             my $left = ref $keys->{entries} eq "ARRAY" ? grep { defined } @{$keys->{entries}} : 0;

@@ -175,6 +175,22 @@ public record CorosyncConf(
     }
 
     private static final Pattern MAP_LINE = Pattern.compile("^([A-Za-z0-9_./-]{1,255}) \\([a-z0-9]{1,8}\\) = (.*)$");
+    /** The keys and values of corosync's map that are known (cmap_keys(7), votequorum(5)). Other totem keys do not matter. */
+    static final String MAP_LINES = String.join(
+            "|",
+            "totem\\.secauth \\S+ = (?:on|off)|totem\\.transport \\S+ = (?:knet|udpu?)",
+            "totem\\.crypto_cipher \\S+ = (?:none|aes(?:128|192|256))",
+            "totem\\.crypto_hash \\S+ = (?:none|md5|sha(?:1|256|384|512))",
+            "totem\\.(?!secauth |transport |crypto_cipher |crypto_hash )\\S+ \\S+ =.*",
+            "nodelist\\.(?:local_node_pos|node\\.\\d+\\.(?:name|nodeid|quorum_votes|(?:ring|link)\\d_addr)) \\S+ =.*",
+            "quorum\\.provider \\S+ = corosync_votequorum",
+            "quorum\\.(?:(?:expected_)?votes|expected_votes_tracking|two_node|(?:cancel_)?wait_for_all|allow_downscale) \\S+ = \\d+",
+            "quorum\\.(?:last_man_standing(?:_window)?|auto_tie_breaker(?:_node)?|device\\.\\S+) \\S+ =.*",
+            "runtime\\.votequorum\\.\\S+ \\S+ =.*");
+
+    /** The lines of corosync.conf; corosync refuses a file with any other. */
+    public static final String FILE_LINES = "#.*|[^{}]+\\{|[^:]+:.*|\\}";
+
     private static final Pattern MAP_NODE = Pattern.compile("nodelist\\.node\\.(\\d{1,5})\\.(.+)");
 
     /**

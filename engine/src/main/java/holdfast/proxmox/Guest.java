@@ -35,6 +35,10 @@ public record Guest(int id, String node, String type) {
                 if (!id.matches("\\d{1,9}") || !(entry.value() instanceof Value.Mapping guest)) {
                     throw new IllegalArgumentException("/etc/pve/.vmlist has a guest that is none");
                 }
+                if (!text(guest, "type").matches("qemu|lxc|openvz")) {
+                    throw new IllegalArgumentException(
+                            "guest %s in /etc/pve/.vmlist has an unknown type".formatted(id));
+                }
                 guests.add(new Guest(Integer.parseInt(id), text(guest, "node"), text(guest, "type")));
             });
         });

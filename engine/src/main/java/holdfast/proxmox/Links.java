@@ -17,6 +17,12 @@ import java.util.regex.Pattern;
 public record Links(int nodeId, List<Link> links) {
 
     private static final Pattern HEAD = Pattern.compile("Local node ID (\\d{1,9}), transport (\\S+)");
+    /** The lines of {@code corosync-cfgtool -s}, stripped. */
+    public static final String LINES = String.join(
+            "|",
+            "Local node ID \\d+, transport (?:knet|udpu?)|LINK ID \\d(?: (?:udp|sctp))?|addr\\s*=\\s*\\S+|status:|status\\s*= OK",
+            "nodeid:?\\s*\\d+:\\s*(?:localhost|connected|disconnected)");
+
     private static final Pattern LINK = Pattern.compile("LINK ID (\\d)(?:\\s.*)?");
     private static final Pattern ADDRESS = Pattern.compile("\\s+addr\\s*=\\s*(\\S+)");
     private static final Pattern PEER = Pattern.compile("\\s+nodeid:?\\s*(\\d{1,9}):\\s*(\\S.*)");

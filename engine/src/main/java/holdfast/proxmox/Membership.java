@@ -60,6 +60,7 @@ public record Membership(
 
     static Membership of(Sections files, Reading<Members> members) {
         String uname = files.section("nodename")
+                .filter(section -> section.ok() && section.text().strip().matches("\\S+"))
                 .map(Sections.Section::text)
                 .orElseThrow(() -> new IllegalArgumentException("the node's name was not answered"))
                 .strip();
@@ -184,6 +185,9 @@ public record Membership(
             }
             if (clustered && nodes.isEmpty()) {
                 throw new IllegalArgumentException("/etc/pve/.members has a cluster without nodes");
+            }
+            if (text.split("\"online\"|\"id\"", -1).length - 1 != 2 * nodes.size()) {
+                throw new IllegalArgumentException("a node in /etc/pve/.members is not recognized");
             }
             return new Members(
                     name.group(1),

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What a node is.
@@ -29,6 +31,12 @@ public record NodeFacts(String hostname, String os, String kernel, Map<String, S
             Duration.ofSeconds(8),
             output -> parse(Sections.parse(output.stdout())));
 
+    /** A package stays in use during an upgrade, also an interrupted one (dpkg(1), Package states). */
+    private static final Pattern PRESENT = Pattern.compile(
+            "(\\S+) (\\S+) (?:installed|half-installed|unpacked|half-configured|triggers-awaited|triggers-pending)");
+
+    private static final Pattern ABSENT = Pattern.compile(".* (?:not-installed|config-files)");
+
     public NodeFacts {
         packages = Map.copyOf(packages);
     }
@@ -43,11 +51,15 @@ public record NodeFacts(String hostname, String os, String kernel, Map<String, S
             throw new IllegalArgumentException(
                     "dpkg-query: " + listed.text().lines().findFirst().orElse("no output"));
         }
-        listed.text()
-                .lines()
-                .map(line -> line.split(" "))
-                .filter(words -> words.length == 3 && words[2].equals("installed"))
-                .forEach(words -> packages.put(words[0], words[1]));
+        for (String line : listed.text().lines().toList()) {
+            Matcher present = PRESENT.matcher(line);
+            if (present.matches()) {
+                packages.put(present.group(1), present.group(2));
+            } else if (line.startsWith("pve-manager ") && !ABSENT.matcher(line).matches()) {
+                // Otherwise the node would count as plain Debian, and most checks would be skipped.
+                throw new IllegalArgumentException("dpkg reports an unknown state: " + line);
+            }
+        }
         return new NodeFacts(
                 text(sections, "hostname"),
                 sections.section("os-release")

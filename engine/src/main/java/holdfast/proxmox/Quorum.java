@@ -1,5 +1,6 @@
 package holdfast.proxmox;
 
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Output;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -36,7 +37,7 @@ public record Quorum(
     public record Voter(int id, int votes, Optional<String> device, String name, boolean local) {}
 
     /** corosync is not running or its IPC failed: exit status 1. Never taken for "not quorate". */
-    public static final Probe<Quorum> PROBE = Probe.any(
+    private static final Probe<Quorum> STATUS = Probe.any(
             "cluster.quorum",
             "if ! " + Membership.IS_PROXMOX
                     + "; then echo 'this is no Proxmox VE node: its corosync is none of ours' >&2; exit 127; fi\n"
@@ -48,6 +49,17 @@ public record Quorum(
     private static final Pattern FIELD = Pattern.compile("^([A-Z][A-Za-z ]+):\\s*(.*)$");
     private static final Pattern VOTER = Pattern.compile(
             "^\\s*(0x[0-9a-fA-F]{1,8}|\\d{1,9})\\s+(\\d{1,6})(?:\\s+(NR|(?:A|NA),(?:V|NV),(?:MW|NMW)))?\\s+(\\S.*)$");
+
+    private static final String LINES = String.join(
+            "|",
+            "(?:Quorum|Votequorum|Membership) information|-+",
+            "(?:Date|Node ID|Ring ID):.*|Quorum provider: +corosync_votequorum|Quorate: +(?:Yes|No)",
+            "(?:Nodes|Expected votes|Highest expected|Total votes|Quorum): +\\d+(?: Activity blocked)?",
+            "Flags:(?: +(?:2Node|Quorate|WaitForAll|LastManStanding|AutoTieBreaker|AllowDownscale|Qdevice))*",
+            "Nodeid +Votes +(?:Qdevice +)?Name",
+            VOTER.pattern());
+
+    public static final Probe<Quorum> PROBE = ExpectedLines.of(STATUS, "cluster.quorum", LINES);
 
     public Quorum {
         flags = List.copyOf(flags);

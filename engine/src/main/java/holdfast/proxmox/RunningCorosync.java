@@ -1,5 +1,6 @@
 package holdfast.proxmox;
 
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.Sections;
@@ -46,7 +47,7 @@ public record RunningCorosync(Reading<Settings> settings, Reading<Links> links, 
      * The prefixes leave out {@code totem.key}, which can hold the members' common secret. Each tool takes a few
      * milliseconds, so one after the other is cheaper than a process more for each.
      */
-    public static final Probe<RunningCorosync> PROBE = Probe.command(
+    private static final Probe<RunningCorosync> STATE = Probe.command(
             "cluster.corosync",
             Sections.SHELL + """
                     section map corosync-cmapctl totem.c totem.secauth totem.transport nodelist. quorum. runtime.votequorum.
@@ -55,6 +56,9 @@ public record RunningCorosync(Reading<Settings> settings, Reading<Links> links, 
                     """ + Sections.LAST,
             Duration.ofSeconds(5),
             output -> of(Sections.parse(output.stdout()).finished()));
+
+    public static final Probe<RunningCorosync> PROBE =
+            ExpectedLines.of(STATE, "cluster.corosync", Map.of("map", CorosyncConf.MAP_LINES));
 
     static RunningCorosync of(Sections sections) {
         return new RunningCorosync(

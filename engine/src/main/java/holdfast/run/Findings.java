@@ -37,7 +37,7 @@ final class Findings {
     private final Map<Said, Finding> plain = new ConcurrentHashMap<>();
 
     /** All that a finding is made of, where it is no failure. */
-    private record Said(Check<?> check, Verdict verdict, String asOf) {}
+    private record Said(Check<?> check, Verdict verdict, String suffix) {}
 
     /** @param isForFix whether they keep their remedies */
     Findings(Templates templates, Clock time, boolean isForFix, Interner interner) {
@@ -52,7 +52,7 @@ final class Findings {
      * @param judged whose answers the verdict rests on
      */
     Finding of(Check<?> check, Verdict verdict, Predicate<Waiver> meant, Policy policy, List<Visited> judged) {
-        Said said = new Said(check, verdict, asOf(check, judged));
+        Said said = new Said(check, verdict, asOf(check, judged) + subset(check, verdict, judged));
         return switch (verdict) {
             case Verdict.Pass pass -> plain(said, Finding.Status.PASS);
             case Verdict.NotApplicable skipped -> plain(said, Finding.Status.SKIP);
@@ -142,7 +142,22 @@ final class Findings {
     }
 
     private static String message(Said said) {
-        return Clean.line(said.verdict().because(), 1000).concat(said.asOf());
+        return Clean.line(said.verdict().because(), 1000).concat(said.suffix());
+    }
+
+    /** For a cluster's pass or skip that is based on only some of its members. */
+    private static String subset(Check<?> check, Verdict verdict, List<Visited> judged) {
+        if (!(check instanceof Check.OfCluster<?>)
+                || !(verdict instanceof Verdict.Pass || verdict instanceof Verdict.NotApplicable)) {
+            return "";
+        }
+        long read = judged.stream().filter(Visited::wasRead).count();
+        long members = judged.stream()
+                .flatMap(node -> node.clustered().stream())
+                .flatMap(membership -> membership.memberNames().stream())
+                .distinct()
+                .count();
+        return read < members ? " (checked on %d of %d members)".formatted(read, members) : "";
     }
 
     /** From when the oldest answer is that the verdict rests on, where it was not asked for at this visit. */

@@ -2,9 +2,11 @@ package holdfast.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Output;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
+import holdfast.testkit.FakeSource;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +19,7 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPOutputStream;
@@ -85,10 +88,22 @@ final class AccessFilesTest {
         return Output.of(process.exitValue(), Files.readAllBytes(out), Files.readAllBytes(err), false);
     }
 
+    private static FakeSource source(Probe<?> probe, Output output) {
+        return new FakeSource().gives(probe.commands().findFirst().orElseThrow().name(), output);
+    }
+
+    private static <T> Reading<T> parse(Probe<T> probe, Output output) {
+        return probe.read(source(probe, output));
+    }
+
+    private static String logCommand() {
+        return AccessLog.PROBE.commands().findFirst().orElseThrow().command();
+    }
+
     private <T> T read(Probe<T> probe) throws Exception {
         Output output = run(probe);
         assertThat(output.stdout() + output.stderr()).doesNotContain(SECRET).doesNotContain("JBSWY3DPEHPK3PXP");
-        Reading<T> reading = ((Probe.Command<T>) probe).parse().apply(output);
+        Reading<T> reading = parse(probe, output);
         assertThat(reading).as(output.stdout() + output.stderr()).isInstanceOf(Reading.Known.class);
         return ((Reading.Known<T>) reading).value();
     }
@@ -293,8 +308,7 @@ final class AccessFilesTest {
     @Test
     void withoutTheClusterFileSystemNothingIsKnown() throws Exception {
         Files.delete(root.resolve("etc/pve/local"));
-        assertThat(((Probe.Command<AccessFiles>) AccessFiles.PROBE).parse().apply(run(AccessFiles.PROBE)))
-                .isInstanceOf(Reading.Unknown.class);
+        assertThat(parse(AccessFiles.PROBE, run(AccessFiles.PROBE))).isInstanceOf(Reading.Unknown.class);
     }
 
     @Test
@@ -340,7 +354,7 @@ final class AccessFilesTest {
         AccessLog log = read(AccessLog.PROBE);
         assertThat(log.uses())
                 .containsExactlyInAnyOrder(
-                        use("svc@pve!restic", "172.17.0.5", 21, 2, 1),
+                        use("svc@pve!restic", "172.17.0.5", 21, 2, 0),
                         use("-", "172.17.0.9", 21, 1, 1),
                         use("root@pam", "2001:db8::1", 22, 1, 0),
                         use("root@pam", "10.0.0.1", 20, 1, 0));
@@ -384,9 +398,8 @@ final class AccessFilesTest {
 
     /** As if a node's log might have 300 bytes. */
     private AccessLog limited() throws Exception {
-        Probe.Command<AccessLog> probe = (Probe.Command<AccessLog>) AccessLog.PROBE;
-        Output output = run(probe.command().command().replace("'" + (64 << 20) + "'", "300"));
-        return ((Reading.Known<AccessLog>) probe.parse().apply(output)).value();
+        Output output = run(logCommand().replace("'" + (64 << 20) + "'", "300"));
+        return ((Reading.Known<AccessLog>) parse(AccessLog.PROBE, output)).value();
     }
 
     @Test
@@ -447,9 +460,7 @@ final class AccessFilesTest {
     }
 
     private String count(String before) throws Exception {
-        Probe.Command<AccessLog> probe = (Probe.Command<AccessLog>) AccessLog.PROBE;
-        return run("export before='" + before + "'\n" + probe.command().command())
-                .stdout();
+        return run("export before='" + before + "'\n" + logCommand()).stdout();
     }
 
     private void dated(String file, int day) throws IOException {
@@ -535,10 +546,44 @@ final class AccessFilesTest {
 
     @Test
     void aLogThatCannotBeReadIsUnknown() throws Exception {
-        Probe.Command<AccessLog> probe = (Probe.Command<AccessLog>) AccessLog.PROBE;
-        assertThat(probe.parse().apply(run(probe))).isInstanceOf(Reading.Unknown.class);
+        Probe<AccessLog> probe = AccessLog.PROBE;
+        assertThat(parse(probe, run(probe))).isInstanceOf(Reading.Unknown.class);
         write("var/log/pveproxy/access.log", "");
         write("var/log/pveproxy/access.log.2.gz", "not packed");
-        assertThat(probe.parse().apply(run(probe))).isInstanceOf(Reading.Unknown.class);
+        assertThat(parse(probe, run(probe))).isInstanceOf(Reading.Unknown.class);
+    }
+
+    @Test
+    void tokenThatOnlyGets403CountsAsUsed() throws Exception {
+        write(LOG, call("198.51.100.11", "ci@pve!good", 21, 403));
+        assertThat(read(AccessLog.PROBE).lastUse()).containsKey("ci@pve!good");
+    }
+
+    @Test
+    void logLinesInAnotherFormatAreUnrecognized() throws Exception {
+        String known = call("10.0.0.1", "a@pve", 22, 200);
+        write(LOG, known + call("-", "-", 22, 500) + "\0\0" + known + "10.0.0.1 - a@pve [22/1");
+        assertThat(AccessLog.PROBE.unrecognized(source(AccessLog.PROBE, run(AccessLog.PROBE))))
+                .isEmpty();
+
+        write(LOG, known + known.replace("/11/", "/Nov/"));
+        assertThat(AccessLog.PROBE.unrecognized(source(AccessLog.PROBE, run(AccessLog.PROBE))))
+                .singleElement()
+                .asString()
+                .contains("not in pveproxy's format");
+    }
+
+    @Test
+    void unknownTypesOfRealmAndSecondFactorAreUnrecognized() throws Exception {
+        write("etc/pve/domains.cfg", "saml: " + SECRET + "\n\tcomment x\n");
+        write("etc/pve/priv/tfa.cfg", "{\"users\":{\"a@pve\":{\"passkey\":[{}],\"totp-locked\":true}}}");
+        Probe<AccessFiles> probe = ExpectedLines.of(
+                ExpectedLines.of(AccessFiles.PROBE, "access.files", AccessFiles.LINES),
+                "access.files",
+                Map.of("factors", SecondFactors.LINES));
+        assertThat(probe.unrecognized(source(probe, run(probe))))
+                .containsExactly(
+                        "access.files, realms: a realm of an unknown type",
+                        "access.files, factors: factor\ta@pve\tunknown-type\t0\t0\t1");
     }
 }

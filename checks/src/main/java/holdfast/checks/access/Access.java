@@ -8,6 +8,7 @@ import holdfast.access.ClusterAccess;
 import holdfast.access.Permissions;
 import holdfast.access.Principal;
 import holdfast.access.Realm;
+import holdfast.access.SecondFactors;
 import holdfast.access.UserConfig;
 import holdfast.access.UserConfig.Token;
 import holdfast.access.UserConfig.User;
@@ -16,6 +17,7 @@ import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.memory.Memory;
 import holdfast.policy.Policy;
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.proxmox.Certificates;
@@ -84,7 +86,7 @@ final class Access {
 
     /** The files alone: no certificate and no log can hold up what they say. */
     static final Probe<Facts> FILES = Probe.both(
-            AccessFiles.PROBE,
+            ExpectedLines.of(AccessFiles.PROBE, "access.files", AccessFiles.LINES),
             Probe.both(Membership.PROBE, new Probe.Now(), Visit::new),
             (files, visit) -> new Facts(
                     files,
@@ -93,6 +95,13 @@ final class Access {
                     Reading.unknown("the access log was not asked for"),
                     Memory.NONE,
                     Reading.unknown("certificates were not asked for")));
+
+    /** The same, for checks of second factors. */
+    static final Probe<Facts> FILES_AND_FACTORS = withFactors(FILES);
+
+    static Probe<Facts> withFactors(Probe<Facts> files) {
+        return ExpectedLines.of(files, "access.files", Map.of("factors", SecondFactors.LINES));
+    }
 
     /** The files, and what 8006 serves. */
     static final Probe<Facts> FILES_AND_CERTIFICATES = Probe.both(

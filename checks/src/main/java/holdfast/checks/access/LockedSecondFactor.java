@@ -14,6 +14,7 @@ import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
+import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,6 +31,11 @@ import java.util.List;
             "pve-access-control src/PVE/API2/User.pm, unlock_tfa"
         })
 public final class LockedSecondFactor implements AccessCheck {
+
+    @Override
+    public Probe<Access.Facts> probe(Policy policy) {
+        return Access.FILES_AND_FACTORS;
+    }
 
     @Override
     public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {

@@ -21,6 +21,7 @@ import holdfast.check.Verdict;
 import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
 import holdfast.policy.SecondFactorRule;
+import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.text.Plural;
 import java.util.ArrayList;
@@ -40,6 +41,11 @@ import java.util.SortedSet;
             "HomeSecExplorer Proxmox Hardening Guide 2.1.3"
         })
 public final class SecondFactor implements AccessCheck {
+
+    @Override
+    public Probe<Access.Facts> probe(Policy policy) {
+        return Access.FILES_AND_FACTORS;
+    }
 
     @Override
     public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {

@@ -17,6 +17,7 @@ import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
+import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -32,6 +33,11 @@ import java.util.stream.Collectors;
             "policy access.min_recovery_keys"
         })
 public final class SecondFactorRecovery implements AccessCheck {
+
+    @Override
+    public Probe<Access.Facts> probe(Policy policy) {
+        return Access.FILES_AND_FACTORS;
+    }
 
     @Override
     public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {

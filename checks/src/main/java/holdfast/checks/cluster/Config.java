@@ -11,6 +11,7 @@ import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.proxmox.ClusterFiles;
@@ -19,6 +20,7 @@ import holdfast.quorum.ClusterState;
 import holdfast.quorum.MemberState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -34,13 +36,15 @@ import java.util.Set;
         })
 public final class Config implements Check.OfCluster<MemberState> {
 
+    private static final Probe<MemberState> PROBE = Probe.both(
+            ExpectedLines.of(Views.RUNNING, "cluster.corosync-conf", Map.of("corosync.conf", CorosyncConf.FILE_LINES)),
+            Probe.attempt(ClusterFiles.PROBE),
+            (state, files) -> new MemberState(
+                    state.membership(), state.count(), state.corosync(), files, state.clock(), state.system()));
+
     @Override
     public Probe<MemberState> probe(Policy policy) {
-        return Probe.both(
-                Views.RUNNING,
-                Probe.attempt(ClusterFiles.PROBE),
-                (state, files) -> new MemberState(
-                        state.membership(), state.count(), state.corosync(), files, state.clock(), state.system()));
+        return PROBE;
     }
 
     @Override

@@ -22,8 +22,8 @@ import java.util.Optional;
 
 /** What members send to each other is encrypted and authenticated, by what their corosync runs with. */
 @CheckInfo(
-        title = "The members' traffic is encrypted",
-        problem = "A member's traffic is not encrypted",
+        title = "Corosync traffic is encrypted",
+        problem = "Corosync traffic is not encrypted",
         severity = Severity.HIGH,
         tags = {"encryption"},
         references = {

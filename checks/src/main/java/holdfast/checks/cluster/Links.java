@@ -11,6 +11,7 @@ import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.proxmox.RunningCorosync;
@@ -19,6 +20,7 @@ import holdfast.quorum.MemberState;
 import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -43,9 +45,12 @@ public final class Links implements Check.OfCluster<MemberState> {
         }
     }
 
+    private static final Probe<MemberState> PROBE = ExpectedLines.of(
+            Views.COUNT_AND_RUNNING, "cluster.corosync", Map.of("links", holdfast.proxmox.Links.LINES));
+
     @Override
     public Probe<MemberState> probe(Policy policy) {
-        return Views.COUNT_AND_RUNNING;
+        return PROBE;
     }
 
     @Override

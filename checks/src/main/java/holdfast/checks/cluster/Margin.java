@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 
 /** The cluster can lose as many votes as the policy wants, and whichever single voter it is that fails. */
 @CheckInfo(
-        title = "The cluster survives the next failure",
-        problem = "The cluster stops too soon when members fail",
+        title = "The cluster stays quorate when a member fails",
+        problem = "The cluster loses quorum too soon when members fail",
         severity = Severity.MEDIUM,
         tags = {"availability"},
         references = {

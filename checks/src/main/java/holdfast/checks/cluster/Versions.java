@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 
 /** A running guest can be moved from each member to each other one. */
 @CheckInfo(
-        title = "Running guests can move between all members",
+        title = "All members have the same QEMU release",
         problem = "Running guests cannot move to members with an older version",
         severity = Severity.LOW,
         tags = {"availability"},

@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 
 /** Whoever guesses passwords is stopped, by whatever means: what counts is that he could not go on. */
 @CheckInfo(
-        title = "Whoever guesses passwords is stopped",
-        problem = "Guessers of passwords are not stopped",
+        title = "Password guessing in the last day was stopped",
+        problem = "Password guessing is not stopped",
         severity = Severity.MEDIUM,
         proxmoxOnly = false,
         tags = {"access"},

@@ -1,6 +1,7 @@
 package holdfast.checks.host;
 
 import holdfast.change.ServiceUnit;
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.ScriptFile;
@@ -9,6 +10,7 @@ import holdfast.text.Cidr;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,13 +63,27 @@ record Fail2banState(
     private static final List<String> OUTDATED = List.of(Fail2ban.OUTDATED_JAIL, Fail2ban.UNDO_EXEMPTIONS);
 
     /** Empty where fail2ban is not installed. */
-    static final Probe<Optional<Fail2banState>> PROBE = Probe.command(
+    private static final Probe<Optional<Fail2banState>> STATE = Probe.command(
             "host.fail2ban",
             Perl.command(
                     ScriptFile.beside(Fail2banState.class, "fail2ban.pl"),
                     Stream.concat(Stream.of(Fail2ban.JAIL), OUTDATED.stream()).toArray(String[]::new)),
             Duration.ofSeconds(40),
             output -> parse(Sections.parse(output.stdout()).finished()));
+
+    static final Probe<Optional<Fail2banState>> PROBE = ExpectedLines.of(
+            STATE,
+            "host.fail2ban",
+            Map.of(
+                    "unit",
+                    "LoadState=(?:loaded|not-found|masked)|ActiveState=[a-z]+|Linked=yes"
+                            + "|UnitFileState=(?:enabled|disabled|masked|static|generated|)",
+                    "managed",
+                    "yes",
+                    "outdated",
+                    "/\\S+",
+                    "ssh-ports",
+                    "[0-9 ]+"));
 
     static Optional<Fail2banState> parse(Sections sections) {
         if (section(sections, "unit").exit() == Sections.ABSENT) {

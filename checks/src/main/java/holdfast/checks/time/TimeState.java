@@ -1,6 +1,7 @@
 package holdfast.checks.time;
 
 import holdfast.change.ServiceUnit;
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -71,11 +72,25 @@ record TimeState(
             "ntp.service", "ntp",
             "openntpd.service", "openntpd"));
 
-    static final Probe<TimeState> PROBE = Probe.command(
+    private static final Probe<TimeState> STATE = Probe.command(
             "time.state",
             Perl.command(ScriptFile.beside(TimeState.class, "state.pl")),
             Duration.ofSeconds(15),
             output -> parse(Sections.parse(output.stdout())));
+
+    /** A unit that is starting or stopping is not recognized: it may or may not steer the clock. */
+    private static final String UNIT_LINES = String.join(
+            "|",
+            "Id=(?:chrony|systemd-timesyncd|ntpsec|ntp|openntpd)\\.service",
+            "LoadState=.*|ActiveState=(?:active|inactive|failed)|UnitFileState=.*");
+
+    static final Probe<TimeState> PROBE = ExpectedLines.of(
+            STATE,
+            "time.state",
+            Map.of(
+                    "units", UNIT_LINES,
+                    "chrony-tracking", "[0-9A-Fa-f]{8},.*,(?:Normal|Insert second|Delete second|Not synchronised)",
+                    "chrony-sources", "[\\^=#],[-*+?x~],.*"));
 
     TimeState {
         active = List.copyOf(active);

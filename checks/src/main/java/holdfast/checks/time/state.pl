@@ -16,7 +16,7 @@ for my $target (qw(multi-user sysinit)) {
 }
 section("wanted", $wanted);
 my ($units, $failed) = output("systemctl", "show", "-p", "Id,LoadState,ActiveState,UnitFileState", map { "$_.service" } qw(chrony systemd-timesyncd ntpsec ntp openntpd));
-give_up($units) if $failed;
+give_up($failed == 124 ? "systemctl show timed out" : $units) if $failed;
 section("units", $units);
 my %runs = map { my ($name) = /^Id=(.*)\.service$/m; /^ActiveState=active$/m ? ($name => 1) : () } split /\n\n/, $units;
 section("now", time);
