@@ -16,6 +16,10 @@ final class Loaded {
     /** Debian's first step of a reload is "sshd -t"; nothing is read where it fails and no signal follows. */
     private static final Pattern RELOAD = Pattern.compile("path=\\S*/kill ;[^}]*start_time=\\[@(\\d+)");
 
+    private static final Pattern RUNNING = Pattern.compile("(?m)^ActiveState=(active|reloading|refreshing)$");
+    private static final Pattern STOPPED =
+            Pattern.compile("(?m)^ActiveState=(inactive|failed|activating|deactivating)$");
+
     private static final Pattern FILE = Pattern.compile("(?m)^(\\d{1,12}) (/.*)$");
 
     private Loaded() {}
@@ -37,11 +41,17 @@ final class Loaded {
                 .flatMap(section -> number(section.text().split(" ")[0]));
         Optional<Double> now =
                 sections.section("now").flatMap(section -> number(section.text().strip()));
-        if (!unit.contains("ActiveState=active") || !start.find()) {
-            // A socket-activated or unmanaged sshd reads its files anew, or cannot be dated.
+        if (STOPPED.matcher(unit).find()) {
+            // A socket-activated sshd reads its files when it starts; an unmanaged one cannot be dated.
             return Optional.empty();
         }
-        Optional<Sections.Section> changed = sections.section("changed").filter(Sections.Section::ok);
+        if (!RUNNING.matcher(unit).find() || !start.find()) {
+            return Optional.of("systemd reports no known state and start time for ssh.service");
+        }
+        Optional<Sections.Section> changed = sections.section("changed")
+                .filter(section -> section.ok()
+                        && !section.text().isEmpty()
+                        && section.text().lines().allMatch(FILE.asMatchPredicate()));
         if (uptime.isEmpty() || now.isEmpty() || changed.isEmpty()) {
             return Optional.of(
                     "the node does not tell when sshd's files were changed, and whether it has read them since");

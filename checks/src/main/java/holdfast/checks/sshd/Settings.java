@@ -27,6 +27,9 @@ final class Settings {
 
     /** The values by keyword in lower case. Lists such as {@code allowusers} repeat their keyword, and are joined by blanks. */
     static Map<String, String> parse(String text) {
+        if (text.isBlank()) {
+            throw new IllegalArgumentException("sshd -T printed no settings");
+        }
         Map<String, String> settings = new HashMap<>();
         text.lines().forEach(line -> {
             String[] pair = line.strip().split(" ", 2);

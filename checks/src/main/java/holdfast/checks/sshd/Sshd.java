@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,6 +52,9 @@ record Sshd(
         implements Partial {
 
     private static final String LIKE = "like ";
+
+    /** The sections whose failure is reported by the checks that need them. */
+    private static final List<String> MAY_FAIL = List.of("loaded", "changed", "uptime", "people", "fingerprints");
 
     /** An address of nobody: documentation networks of RFC 5737 and RFC 3849. */
     private static final List<String> OUTSIDE = List.of("203.0.113.77", "2001:db8:ffff::77");
@@ -223,6 +227,13 @@ record Sshd(
         if (sections.section("finished").isEmpty()) {
             return Reading.unknown("the answers about sshd are not complete");
         }
+        Optional<String> failed = sections.all().entrySet().stream()
+                .filter(entry -> !entry.getValue().ok() && !MAY_FAIL.contains(entry.getKey()))
+                .map(Map.Entry::getKey)
+                .min(Comparator.naturalOrder());
+        if (failed.isPresent()) {
+            return Reading.unknown("the section '%s' about sshd could not be read", failed.get());
+        }
         Written written = Written.parse(
                 sections.section("written").map(Sections.Section::text).orElse(""));
         boolean match = sections.section("match")
@@ -242,7 +253,6 @@ record Sshd(
             }
         }
         List<String> rootGroups = sections.section("root-groups")
-                .filter(Sections.Section::ok)
                 .map(section -> List.of(section.text().strip().split("\\s+")))
                 .orElse(List.of("root"));
         String here =
@@ -256,7 +266,7 @@ record Sshd(
             Map<String, String> settings = Settings.parse(answer(sections, section.text()));
             String to = words.length < 4 || words[3].equals(here) ? "" : words[3].replaceFirst("/(\\d+)$", " port $1");
             if (match) {
-                Kind kind = addresses.getOrDefault(words[2], Kind.MATCH);
+                Kind kind = Objects.requireNonNull(addresses.get(words[2]), "an answer for an unlisted address");
                 callers.add(new Caller(words[1], words[2], to, kind, settings, rootGroups));
             } else {
                 // sshd has no Match block: what it says of one caller it says of all.

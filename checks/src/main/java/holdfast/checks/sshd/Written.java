@@ -62,8 +62,11 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
         String main = "";
         for (String row : text.split("\n", -1)) {
             String[] columns = row.split("\t", 3);
-            if (columns.length < 3 || !columns[1].matches("\\d{1,7}")) {
+            if (row.isEmpty()) {
                 continue;
+            }
+            if (columns.length < 3 || !columns[1].matches("\\d{1,7}")) {
+                throw new IllegalArgumentException("not a line of sshd's configuration: " + row);
             }
             String file = columns[0];
             main = main.isEmpty() ? file : main;

@@ -124,6 +124,21 @@ final class BreakGlassTest {
     }
 
     @Test
+    void unrecognizedInputIsNeverAPass() {
+        SshdNode node = open().person("rescue").keys("rescue", "/home/rescue/keys", "read\t-", KEY);
+        bench(new BreakGlass(), node.source())
+                .under("sshd: { break_glass: [rescue] }")
+                .detectsMutations();
+    }
+
+    @Test
+    void unreadConfigurationOrKeysAreUnknown() {
+        ops(openToOps().changedSecondsAfterStart(60).source()).cannotTell("after sshd last read its files");
+        ops(openToOps().systemdFails("timeout").source()).cannotTell("systemd does not tell");
+        ops(openToOps().keygenFails("Killed").source()).cannotTell("ssh-keygen failed: Killed");
+    }
+
+    @Test
     void postponedLoginIsUnknown() {
         ops(openToOps().source().loginTest("ops", Outcome.INCOMPLETE, "postponed"))
                 .cannotTell("postponed");

@@ -61,6 +61,7 @@ final class SshdNode {
             "macs hmac-sha2-256-etm@openssh.com"));
     private String socket = "";
     private String silent = "";
+    private String keygenSays = "";
     private String pam = "";
     private int hostKeyBits = 3072;
     private boolean match;
@@ -227,6 +228,11 @@ final class SshdNode {
         return this;
     }
 
+    SshdNode keygenFails(String words) {
+        keygenSays = words;
+        return this;
+    }
+
     SshdNode pam(String line) {
         pam = line;
         return this;
@@ -278,7 +284,7 @@ final class SshdNode {
         }
         text.append(section("algorithms", String.join("\n", algorithms.values())));
         text.append(section("people", String.join(" ", accounts.keySet())));
-        text.append(section("fingerprints", ""));
+        text.append(section("fingerprints", keygenSays, keygenSays.isEmpty() ? 0 : 1));
         text.append(keysAndLogins());
         text.append(section("finished", ""));
         return new FakeSource()
