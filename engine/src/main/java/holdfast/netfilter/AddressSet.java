@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Addresses of one family, as the places at which a walk from the lowest to the highest enters the set and leaves it.
@@ -21,6 +22,10 @@ public final class AddressSet {
     private interface Rule {
         boolean has(boolean one, boolean other);
     }
+
+    /** The IPv6 addresses that are valid on one link only. */
+    public static final AddressSet LINK_LOCAL =
+            of(true, Cidr.parse("fe80::/10").stream().toList());
 
     private final boolean ipv6;
 
@@ -196,6 +201,25 @@ public final class AddressSet {
         return other.isEmpty() ? this : with(other, (one, two) -> one && !two);
     }
 
+    /** All other addresses if {@code not} is set, otherwise this set. */
+    AddressSet complement(boolean not) {
+        return not ? all(ipv6).minus(this) : this;
+    }
+
+    /** This set, or no address if it is of the other family. */
+    AddressSet inFamily(boolean wantsIpv6) {
+        return ipv6 == wantsIpv6 ? this : none(wantsIpv6);
+    }
+
+    /** The lowest address. */
+    public Optional<InetAddress> first() {
+        return networks(1).stream().findFirst().map(Cidr::address);
+    }
+
+    boolean isSingle() {
+        return first().filter(address -> equals(range(address, address))).isPresent();
+    }
+
     public boolean isIpv6() {
         return ipv6;
     }
@@ -235,8 +259,12 @@ public final class AddressSet {
         double size = 0;
         for (int i = 0; i < there.high.length; i += 2) {
             boolean endless = i + 1 == there.high.length;
-            size += (endless ? WHOLE : number(there.high[i + 1], there.low[i + 1]))
-                    - number(there.high[i], there.low[i]);
+            // The difference is taken in integers: a double cannot hold the two ends of a small IPv6 network apart.
+            long upper = endless ? 0 : there.high[i + 1];
+            long lower = endless ? 0 : there.low[i + 1];
+            long borrow = Long.compareUnsigned(lower, there.low[i]) < 0 ? 1 : 0;
+            double length = number(upper - there.high[i] - borrow, lower - there.low[i]);
+            size += length == 0 ? WHOLE : length;
         }
         return size / Math.pow(2, (ipv6 ? 128.0 : 32.0) - network.prefix());
     }

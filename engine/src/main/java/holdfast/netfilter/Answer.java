@@ -11,10 +11,11 @@ import java.util.Optional;
  * @param in who surely gets in
  * @param doubt of whom it is not known: a rule that is not understood, or that looks at more than who and where, may
  *     decide
- * @param led those of them who are led to another port or machine, whatever comes behind
  * @param decisions which rules decided, in their order; the first of them only, where there are very many
  */
-public record Answer(AddressSet in, AddressSet doubt, AddressSet led, List<Decision> decisions) {
+public record Answer(AddressSet in, AddressSet doubt, List<Decision> decisions) {
+
+    private static final int MOST_DECISIONS = 10_000;
 
     /** What a rule did. */
     public enum Deed {
@@ -22,7 +23,9 @@ public record Answer(AddressSet in, AddressSet doubt, AddressSet led, List<Decis
         KEPT_OUT,
         /** Sent back to where its chain was entered from: Proxmox's own way to let somebody in. */
         PASSED_ON,
-        /** Nobody can say whether it meant him: what it does then was done, and he went on as well. */
+        /** Changed the destination or the source. */
+        TRANSLATED,
+        /** The effect is not known: every possible outcome was followed. */
         PERHAPS
     }
 
@@ -46,24 +49,24 @@ public record Answer(AddressSet in, AddressSet doubt, AddressSet led, List<Decis
         decisions = List.copyOf(decisions);
     }
 
-    /** Who gets through both, one behind the other. */
-    public Answer and(Answer other) {
-        AddressSet away = led.or(other.led);
-        AddressSet sure = in.and(other.in).minus(away);
-        List<Decision> both = new ArrayList<>(decisions);
-        both.addAll(other.decisions);
-        return new Answer(
-                sure, in.or(doubt).and(other.in.or(other.doubt)).minus(sure).or(away), away, both);
+    static Answer nobody(boolean ipv6) {
+        return new Answer(AddressSet.none(ipv6), AddressSet.none(ipv6), List.of());
+    }
+
+    /** Who gets in or may get in. */
+    public AddressSet possible() {
+        return in.or(doubt);
     }
 
     /** Who gets through one of them. */
     public Answer or(Answer other) {
         AddressSet sure = in.or(other.in);
         // An address that gets in by one route is not explained by the rules of another.
-        List<Decision> both = new ArrayList<>(without(other.in.minus(in)));
-        both.addAll(other.without(in));
-        return new Answer(
-                sure, doubt.or(other.doubt).minus(sure), led.or(other.led).minus(sure), both);
+        List<Decision> both = new ArrayList<>(without(other.in.minus(in).or(other.doubt.minus(possible()))));
+        if (both.size() < MOST_DECISIONS) {
+            both.addAll(other.without(in.or(doubt.minus(other.in))));
+        }
+        return new Answer(sure, doubt.or(other.doubt).minus(sure), both);
     }
 
     private List<Decision> without(AddressSet callers) {
@@ -73,20 +76,18 @@ public record Answer(AddressSet in, AddressSet doubt, AddressSet led, List<Decis
     }
 
     /**
-     * The same for a service that lets only these through itself.
+     * The same for a service with an access list of its own.
      *
-     * @param list what it goes by
+     * @param served who the list surely admits
+     * @param perhaps who it may admit, including {@code served}
      */
-    Answer refusing(AddressSet served, String list) {
-        AddressSet all = AddressSet.all(served.isIpv6());
-        return and(new Answer(
-                served,
-                AddressSet.none(served.isIpv6()),
-                AddressSet.none(served.isIpv6()),
-                List.of(new Decision(
-                        List.of(new Rule.Text("its own list, " + list, List.of())),
-                        all.minus(served),
-                        Deed.KEPT_OUT))));
+    Answer refusing(AddressSet served, AddressSet perhaps, String list) {
+        List<Rule.Text> text = List.of(new Rule.Text("its own list, " + list, List.of()));
+        List<Decision> all = new ArrayList<>(decisions);
+        all.add(new Decision(text, perhaps.minus(served), Deed.PERHAPS));
+        all.add(new Decision(text, perhaps.complement(true), Deed.KEPT_OUT));
+        AddressSet sure = in.and(served);
+        return new Answer(sure, possible().and(perhaps).minus(sure), all);
     }
 
     /** Only these callers are asked about. */
@@ -94,7 +95,6 @@ public record Answer(AddressSet in, AddressSet doubt, AddressSet led, List<Decis
         return new Answer(
                 in.and(callers),
                 doubt.and(callers),
-                led.and(callers),
                 decisions.stream()
                         .map(decision ->
                                 new Decision(decision.rules(), decision.who().and(callers), decision.deed()))
@@ -120,22 +120,35 @@ public record Answer(AddressSet in, AddressSet doubt, AddressSet led, List<Decis
         return by;
     }
 
-    /** The first rule of which nobody can say what it does with somebody. */
+    /** The first rule whose effect on this address is not known. */
     public Optional<String> cause(InetAddress sender) {
+        return first(Deed.PERHAPS, sender);
+    }
+
+    /** The first rule that translates this address's connection. */
+    public Optional<String> translation(InetAddress sender) {
+        return first(Deed.TRANSLATED, sender);
+    }
+
+    /** Whether this address's connection is translated to the service and dropped on its way there. */
+    public boolean isDroppedAfterTranslation(InetAddress sender) {
+        return translation(sender).isPresent() && first(Deed.KEPT_OUT, sender).isPresent();
+    }
+
+    private Optional<String> first(Deed deed, InetAddress sender) {
         return decisions.stream()
-                .filter(decision ->
-                        decision.deed() == Deed.PERHAPS && decision.who().contains(sender))
+                .filter(decision -> decision.deed() == deed && decision.who().contains(sender))
                 .findFirst()
                 .map(decision -> decision.about(sender));
     }
 
     /** The rule that decides about the first of these. */
     public Optional<String> rule(AddressSet some) {
-        return some.networks(1).stream().findFirst().flatMap(network -> rule(network.address()));
+        return some.first().flatMap(this::rule);
     }
 
-    /** The first rule of which nobody can say what it does with the first of these. */
+    /** The first rule whose effect on the first of these addresses is not known. */
     public Optional<String> cause(AddressSet some) {
-        return some.networks(1).stream().findFirst().flatMap(network -> cause(network.address()));
+        return some.first().flatMap(this::cause);
     }
 }

@@ -69,6 +69,9 @@ public final class Bridges {
 
     private static final Pattern NIC = Pattern.compile("(?:tap|veth)(\\d{1,9})i\\d+");
 
+    private static final Pattern LINE = Pattern.compile(
+            "bridge \\S+ [01]|(?:port|peer) \\S+ \\S+|vlan \\S+ \\d{1,4} \\S+|ovs \\S+|nic " + NIC + " \\S+ \\S+");
+
     private final Map<String, Boolean> bridges = new HashMap<>();
     private final Map<String, String> ports = new HashMap<>();
     private final Map<String, String> peers = new HashMap<>();
@@ -88,7 +91,10 @@ public final class Bridges {
         return sections.text("links").then(links -> {
             Bridges bridges = new Bridges();
             List<String[]> plugged = new ArrayList<>();
-            for (String line : links.split("\n", -1)) {
+            for (String line : links.lines().toList()) {
+                if (!LINE.matcher(line).matches()) {
+                    return Reading.unknown("unrecognized input: %s", line);
+                }
                 String[] words = line.split(" ", -1);
                 switch (words[0] + words.length) {
                     case "bridge3" -> bridges.bridges.put(words[1], words[2].equals("1"));
@@ -124,6 +130,9 @@ public final class Bridges {
             BitSet untagged = new BitSet();
             Optional<Integer> own = Optional.empty();
             for (JsonNode vlan : port.path("vlans")) {
+                if (!vlan.path("vlan").isInt()) {
+                    throw new IllegalArgumentException("unrecognized VLAN " + vlan);
+                }
                 int first = Math.clamp(vlan.path("vlan").asInt(0), 1, TAGS);
                 int last = Math.clamp(vlan.path("vlanEnd").asInt(first), first, TAGS);
                 allowed.set(first, last + 1);
@@ -131,7 +140,7 @@ public final class Bridges {
                     switch (flag.asString("")) {
                         case "PVID" -> own = Optional.of(first);
                         case "Egress Untagged" -> untagged.set(first, last + 1);
-                        default -> {}
+                        default -> throw new IllegalArgumentException("unrecognized VLAN flag " + flag);
                     }
                 }
             }

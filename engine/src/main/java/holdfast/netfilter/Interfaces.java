@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,22 +19,30 @@ import java.util.stream.Stream;
  * @param addresses the machine's own, by interface
  * @param ipv4 who is behind each interface, by IPv4
  * @param ipv6 the same by IPv6
+ * @param attached the routes without a gateway
+ * @param unrecognized the lines that were not understood
  */
-public record Interfaces(
-        Map<String, List<InetAddress>> addresses, Map<String, AddressSet> ipv4, Map<String, AddressSet> ipv6) {
+record Interfaces(
+        Map<String, List<InetAddress>> addresses,
+        Map<String, AddressSet> ipv4,
+        Map<String, AddressSet> ipv6,
+        List<Route> attached,
+        List<String> unrecognized) {
 
     private static final Pattern ADDRESS =
-            Pattern.compile("(?m)^\\d+: (\\S+?)(?:@\\S+)?\\s+inet6?\\s+([0-9a-fA-F.:]+)");
+            Pattern.compile("\\d+: (\\S+?)(?:@\\S+)?\\s+inet6?\\s+([0-9a-fA-F.:]+)[/ ].*");
 
     private static final Pattern TABLE = Pattern.compile(" table (\\S+)");
     private static final Pattern LINK = Pattern.compile(" dev (\\S+)");
 
-    private record Route(Cidr network, String link) {}
+    record Route(Cidr network, String link) {}
 
-    public Interfaces {
+    Interfaces {
         addresses = Map.copyOf(addresses);
         ipv4 = Map.copyOf(ipv4);
         ipv6 = Map.copyOf(ipv6);
+        attached = List.copyOf(attached);
+        unrecognized = List.copyOf(unrecognized);
     }
 
     /**
@@ -43,30 +52,47 @@ public record Interfaces(
      */
     static Interfaces parse(String shown, String routes, String routes6) {
         Map<String, List<InetAddress>> addresses = new HashMap<>();
-        Matcher line = ADDRESS.matcher(shown);
-        while (line.find()) {
-            String link = line.group(1);
-            Cidr.address(line.group(2))
-                    .ifPresent(address -> addresses
-                            .computeIfAbsent(link, name -> new ArrayList<>())
-                            .add(address));
+        List<String> unrecognized = new ArrayList<>();
+        for (String text : shown.lines().toList()) {
+            Matcher line = ADDRESS.matcher(text);
+            (line.matches() ? Cidr.address(line.group(2)) : Optional.<InetAddress>empty())
+                    .ifPresentOrElse(
+                            address -> addresses
+                                    .computeIfAbsent(line.group(1), name -> new ArrayList<>())
+                                    .add(address),
+                            () -> unrecognized.add("ip addr: " + text));
         }
-        return new Interfaces(addresses, behind(false, routes), behind(true, routes6));
+        List<Route> attached = new ArrayList<>();
+        Map<String, AddressSet> ipv4 = behind(false, routes, attached, unrecognized);
+        Map<String, AddressSet> ipv6 = behind(true, routes6, attached, unrecognized);
+        if (addresses.values().stream().flatMap(List::stream).allMatch(InetAddress::isLoopbackAddress)) {
+            unrecognized.add("ip addr lists no network address");
+        }
+        if (ipv4.isEmpty() && ipv6.isEmpty()) {
+            unrecognized.add("ip route lists no route");
+        }
+        return new Interfaces(addresses, ipv4, ipv6, attached, unrecognized);
     }
 
-    /** Rules choose between tables by what no route tells: whoever is behind an interface in one of them may come in there. */
-    private static Map<String, AddressSet> behind(boolean ipv6, String text) {
+    /** Policy routing is not evaluated: an address may come in by any interface that one of the tables routes it to. */
+    private static Map<String, AddressSet> behind(
+            boolean ipv6, String text, List<Route> attached, List<String> unrecognized) {
         Map<String, List<Route>> tables = new HashMap<>();
-        text.lines().forEach(line -> {
-            String network = line.strip().split(" ", 2)[0];
+        for (String line : text.lines().toList()) {
+            String first = line.strip().split(" ", 2)[0];
             Matcher table = TABLE.matcher(line);
-            String name = table.find() ? table.group(1) : "main";
-            Cidr.enclosing(network.equals("default") ? ipv6 ? "::/0" : "0.0.0.0/0" : network)
-                    .ifPresent(known -> LINK.matcher(line)
-                            .results()
-                            .forEach(link -> tables.computeIfAbsent(name, key -> new ArrayList<>())
-                                    .add(new Route(known, link.group(1)))));
-        });
+            List<Route> routes = Cidr.enclosing(first.equals("default") ? ipv6 ? "::/0" : "0.0.0.0/0" : first).stream()
+                    .flatMap(network -> LINK.matcher(line).results().map(link -> new Route(network, link.group(1))))
+                    .toList();
+            if (routes.isEmpty()) {
+                unrecognized.add("ip route: " + line);
+            }
+            tables.computeIfAbsent(table.find() ? table.group(1) : "main", key -> new ArrayList<>())
+                    .addAll(routes);
+            if (!line.contains(" via ") && !first.equals("default")) {
+                attached.addAll(routes);
+            }
+        }
         Map<String, AddressSet> behind = new HashMap<>();
         tables.values()
                 .forEach(routes ->
@@ -106,32 +132,55 @@ public record Interfaces(
         return wantsIpv6 ? ipv6 : ipv4;
     }
 
-    /**
-     * The machine's own addresses that somebody may ask for who comes in by an interface.
-     *
-     * @param all whether it matters which; otherwise one is enough
-     */
-    List<InetAddress> own(String link, boolean wantsIpv6, boolean all) {
-        List<InetAddress> own = Stream.concat(
-                        addresses.getOrDefault(link, List.of()).stream(),
-                        addresses.entrySet().stream()
-                                .filter(entry -> !entry.getKey().equals("lo"))
-                                .flatMap(entry -> entry.getValue().stream())
-                                .sorted(Comparator.comparing(InetAddress::getHostAddress)))
-                .filter(address -> (address.getAddress().length == 16) == wantsIpv6)
-                .filter(address -> !address.isLinkLocalAddress())
-                .distinct()
-                .toList();
-        return all || own.isEmpty() ? own : own.subList(0, 1);
+    boolean isOwn(InetAddress address) {
+        return address.isLoopbackAddress() || addresses.values().stream().anyMatch(some -> some.contains(address));
     }
 
-    /** The same for a neighbour: where there is no other address, he has the one that counts on the link alone. */
-    List<InetAddress> onLink(String link, boolean wantsIpv6, boolean all) {
-        List<InetAddress> own = own(link, wantsIpv6, all);
-        return own.isEmpty()
-                ? addresses.getOrDefault(link, List.of()).stream()
-                        .filter(address -> (address.getAddress().length == 16) == wantsIpv6)
-                        .toList()
-                : own;
+    /** The interfaces by which a packet for this address may leave. */
+    List<String> exits(InetAddress to) {
+        return behind(isIpv6(to)).entrySet().stream()
+                .filter(link -> link.getValue().contains(to))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    /** The directly attached networks of an interface. */
+    List<Cidr> networks(String link) {
+        return attached.stream()
+                .filter(route -> route.link().equals(link))
+                .map(Route::network)
+                .distinct()
+                .toList();
+    }
+
+    /** The address that masquerading uses: one in the destination's network if there is one. */
+    Optional<InetAddress> source(String link, InetAddress to) {
+        List<InetAddress> candidates = own(link, isIpv6(to));
+        return candidates.stream()
+                .filter(own ->
+                        networks(link).stream().anyMatch(network -> network.contains(own) && network.contains(to)))
+                .findFirst()
+                .or(() -> candidates.stream().findFirst());
+    }
+
+    /** The addresses of one interface, the primary one first. */
+    List<InetAddress> addresses(String link, boolean wantsIpv6) {
+        return addresses.getOrDefault(link, List.of()).stream()
+                .filter(address -> isIpv6(address) == wantsIpv6)
+                .toList();
+    }
+
+    /** All routable addresses of the node, those of this interface first: the kernel answers for each of them everywhere. */
+    List<InetAddress> own(String link, boolean wantsIpv6) {
+        return Stream.concat(Stream.of(link), addresses.keySet().stream().sorted())
+                .flatMap(name -> addresses(name, wantsIpv6).stream())
+                .filter(address -> !address.isLinkLocalAddress() && !address.isLoopbackAddress())
+                .distinct()
+                .toList();
+    }
+
+    private static boolean isIpv6(InetAddress address) {
+        return address.getAddress().length == 16;
     }
 }

@@ -9,23 +9,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The kernel's sets of addresses, as {@code ipset save} prints them.
  *
  * @param addresses who is in a set that knows addresses alone
- * @param known the names of all sets, those of other kinds among them
+ * @param large the share of the address space in each set whose members stayed on the node
  */
-public record IpSets(Map<String, AddressSet> addresses, Set<String> known) {
+record IpSets(Map<String, AddressSet> addresses, Map<String, Double> large) {
 
     /** None at all. */
-    public static final IpSets NONE = new IpSets(Map.of(), Set.of());
+    static final IpSets NONE = new IpSets(Map.of(), Map.of());
 
     private static final Set<String> KINDS = Set.of("hash:net", "hash:ip", "bitmap:ip");
 
-    public IpSets {
+    /** The options that do not change which addresses match. */
+    private static final Pattern OPTIONS = Pattern.compile(
+            "(?: (?:family inet6?|(?:hashsize|maxelem|bucketsize|initval|timeout|size|range|netmask|packets|bytes|skbmark|skbprio|skbqueue) \\S++"
+                    + "|comment \"[^\"]*+\"|counters|comment|forceadd|skbinfo|nomatch))*+");
+
+    private static final Pattern NETMASK = Pattern.compile(" netmask (\\d+)");
+
+    IpSets {
         addresses = Map.copyOf(addresses);
-        known = Set.copyOf(known);
+        large = Map.copyOf(large);
     }
 
     /** An entry, or one that takes a part of a wider one out again. */
@@ -34,39 +43,54 @@ public record IpSets(Map<String, AddressSet> addresses, Set<String> known) {
     private static final class Draft {
         private final boolean ipv6;
         private final boolean lists;
+
+        /** With the option netmask, each member stands for a network of that size. */
+        private final String prefix;
+
         private final List<Entry> entries = new ArrayList<>();
         private final List<String> members = new ArrayList<>();
 
-        Draft(boolean ipv6, boolean lists) {
-            this.ipv6 = ipv6;
-            this.lists = lists;
+        Draft(String create) {
+            Matcher netmask = NETMASK.matcher(create);
+            this.ipv6 = create.contains(" family inet6");
+            this.lists = create.contains(" list:set");
+            this.prefix = netmask.find() ? "/" + netmask.group(1) : "";
         }
     }
 
     /**
-     * Understands {@code create NAME KIND …} and {@code add NAME ENTRY [nomatch]}; {@code large NAME} says that its members stayed
-     * on the node, so that anybody may be one.
+     * Understands {@code create NAME KIND …} and {@code add NAME ENTRY [nomatch]}; {@code large NAME SHARE} says that its
+     * members stayed on the node. A set with anything else in it is left out, so that any address may be a member.
      */
-    public static IpSets parse(String save) {
+    static IpSets parse(String save) {
         Map<String, Draft> drafts = new HashMap<>();
-        Set<String> known = new HashSet<>();
-        save.lines().forEach(line -> {
-            String[] words = line.strip().split(" +");
-            if (words.length == 2 && words[0].equals("large")) {
-                drafts.remove(words[1]);
-            } else if (words.length >= 3 && words[0].equals("create")) {
-                known.add(words[1]);
-                if (KINDS.contains(words[2]) || words[2].equals("list:set")) {
-                    drafts.put(words[1], new Draft(line.contains(" family inet6"), words[2].equals("list:set")));
-                }
-            } else if (words.length >= 3 && words[0].equals("add")) {
-                Draft draft = drafts.get(words[1]);
-                if (draft != null && !add(draft, words)) {
-                    // An entry that is not understood may be anybody.
-                    drafts.remove(words[1]);
-                }
+        Set<String> created = new HashSet<>();
+        Map<String, Double> large = new HashMap<>();
+        for (String line : save.lines().map(String::strip).toList()) {
+            String[] words = line.split(" ", 4);
+            if (words.length < 3 || !Set.of("create", "add", "large").contains(words[0])) {
+                return NONE;
             }
-        });
+            // Each set is created once, before its members.
+            if (words[0].equals("create") != created.add(words[1])) {
+                return NONE;
+            }
+            boolean plain = words.length == 3 || OPTIONS.matcher(" " + words[3]).matches();
+            Draft draft = drafts.get(words[1]);
+            if (words[0].equals("create")) {
+                if (plain && (KINDS.contains(words[2]) || words[2].equals("list:set"))) {
+                    drafts.put(words[1], new Draft(line));
+                }
+            } else if (draft != null && words[0].equals("large")) {
+                drafts.remove(words[1]);
+                if (!draft.lists && draft.prefix.isEmpty() && words[2].matches("\\d(\\.\\d+)?(e-\\d+)?")) {
+                    large.put(words[1], Double.parseDouble(words[2]));
+                }
+            } else if (draft != null
+                    && !(plain && add(draft, line.replaceAll("\".*\"", "").split(" ")))) {
+                drafts.remove(words[1]);
+            }
+        }
         Map<String, AddressSet> addresses = new HashMap<>();
         drafts.forEach((name, draft) -> {
             if (!draft.lists) {
@@ -78,7 +102,7 @@ public record IpSets(Map<String, AddressSet> addresses, Set<String> known) {
                 listed(draft, addresses).ifPresent(who -> addresses.put(name, who));
             }
         });
-        return new IpSets(addresses, known);
+        return new IpSets(addresses, large);
     }
 
     private static boolean add(Draft draft, String... words) {
@@ -90,7 +114,7 @@ public record IpSets(Map<String, AddressSet> addresses, Set<String> known) {
         String[] ends = words[2].split("-", -1);
         Optional<List<Cidr>> networks = ends.length == 2
                 ? Cidr.range(ends[0], ends[1])
-                : Cidr.enclosing(words[2]).map(List::of);
+                : Cidr.enclosing(words[2] + draft.prefix).map(List::of);
         networks.ifPresent(all -> all.forEach(network -> draft.entries.add(new Entry(network, not))));
         return networks.isPresent();
     }

@@ -1,345 +1,215 @@
 package holdfast.netfilter;
 
-import holdfast.netfilter.Condition.Fit;
+import holdfast.netfilter.Condition.Ports;
+import holdfast.netfilter.Packet.Marks;
+import holdfast.netfilter.Ruleset.Stage;
 import holdfast.text.Cidr;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** Reads what {@code iptables-save} and {@code ip6tables-save} print. */
-public final class IptablesSave {
+/** Reads the tables, chains and targets that {@code iptables-save} and {@code ip6tables-save} print. */
+final class IptablesSave {
 
-    /** In this order a packet for the node itself meets them. */
-    private static final List<String[]> HOOKS = List.of(
-            new String[] {"raw", "PREROUTING"},
-            new String[] {"mangle", "PREROUTING"},
-            new String[] {"nat", "PREROUTING"},
-            new String[] {"mangle", "INPUT"},
-            new String[] {"filter", "INPUT"},
-            new String[] {"security", "INPUT"});
+    private static final Map<String, Integer> PRIORITIES =
+            Map.of("raw", -300, "mangle", -150, "nat", -100, "filter", 0, "security", 50);
+
+    private static final Map<String, Stage> STAGES = Map.of(
+            "PREROUTING", Stage.PREROUTING,
+            "INPUT", Stage.INPUT,
+            "FORWARD", Stage.FORWARD,
+            "POSTROUTING", Stage.POSTROUTING);
 
     private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*\"|\\S+");
-    private static final Pattern PORTS = Pattern.compile("(\\d{1,5})(?:[:-](\\d{1,5}))?");
-    private static final Pattern MARK =
-            Pattern.compile("(0x[0-9a-fA-F]{1,8}|0|[1-9]\\d{0,9})(?:/(0x[0-9a-fA-F]{1,8}|0|[1-9]\\d{0,9}))?");
+    private static final Pattern CHAIN = Pattern.compile(":(\\S+) (ACCEPT|DROP|-)(?: \\[\\d+:\\d+])?");
+    private static final Pattern FILLED_SET = Pattern.compile(" --add-set (\\S+)");
 
-    /** Targets that decide nothing about a connection. */
-    private static final Set<String> HARMLESS = Set.of(
-            "LOG",
-            "NFLOG",
-            "ULOG",
-            "TCPMSS",
-            "CT",
-            "NOTRACK",
-            "CONNMARK",
-            "CLASSIFY",
-            "DSCP",
-            "TOS",
-            "TTL",
-            "HL",
-            "TRACE",
-            "AUDIT",
-            "SET",
-            "CHECKSUM",
-            "SECMARK",
-            "CONNSECMARK");
+    private static final Pattern UNKNOWN_OPTION = Pattern.compile("-(?![sdiopfm]$)\\w+");
+    private static final Pattern REJECT = Pattern.compile("(--reject-with \\S+)?");
 
-    private static final Set<String> DROPS = Set.of("DROP", "REJECT", "TARPIT");
+    private static final String HEX = "(0x\\p{XDigit}{1,8})";
+    private static final Pattern SET_MARK = Pattern.compile("--set-xmark " + HEX + "/" + HEX);
+    private static final Pattern COPY_MARK =
+            Pattern.compile("--(save|restore)-mark --nfmask " + HEX + " --ctmask " + HEX);
 
-    private static final Set<String> LEADS_ELSEWHERE = Set.of("DNAT", "REDIRECT", "TPROXY", "NETMAP");
+    private static final String NAT_FLAGS = "(?: ?--(?:random|random-fully|persistent))*+";
+    private static final Pattern REDIRECT = Pattern.compile("(?:--to-ports (\\S+))?" + NAT_FLAGS);
+
+    /** {@code ADDRESSES[:PORTS]}, with IPv6 addresses in brackets if ports follow. */
+    private static final Pattern NAT = Pattern.compile(
+            "--to(?:-destination|-source)? (?:(\\[\\S+]|[\\d./-]*)(?::([\\d-]+))?|([\\p{XDigit}:/-]+))" + NAT_FLAGS);
+
+    private static final Pattern TPROXY =
+            Pattern.compile("--on-port (\\d{1,5}) --on-ip (\\S+)(?: --tproxy-mark " + HEX + "/" + HEX + ")?");
+
+    /** Targets that have no effect on where a packet goes. */
+    private static final Set<String> HARMLESS =
+            Set.of(("LOG NFLOG ULOG TCPMSS TCPOPTSTRIP CLASSIFY DSCP TOS ECN TTL HL TRACE "
+                            + "AUDIT SET CHECKSUM SECMARK CONNSECMARK IDLETIMER LED RATEEST TEE")
+                    .split(" "));
 
     private final boolean ipv6;
-    private final Transport transport;
-    private final IpSets sets;
+    private final IptablesMatches matches;
+    private final Map<String, List<Rule>> chains = new HashMap<>();
 
-    private IptablesSave(boolean ipv6, Transport transport, IpSets sets) {
+    private IptablesSave(boolean ipv6, IptablesMatches matches) {
         this.ipv6 = ipv6;
-        this.transport = transport;
-        this.sets = sets;
+        this.matches = matches;
     }
 
-    /**
-     * @param save of all tables, or of those that matter
-     * @param transport what is to be asked about: conditions of other protocols are met by nobody
-     */
-    public static Ruleset parse(String save, boolean ipv6, Transport transport, IpSets sets) {
-        return new IptablesSave(ipv6, transport, sets).read(save);
+    /** @param transport conditions for other protocols never match */
+    static Ruleset parse(String save, boolean ipv6, Transport transport, IpSets sets) {
+        Set<String> filled =
+                FILLED_SET.matcher(save).results().map(set -> set.group(1)).collect(Collectors.toSet());
+        return new IptablesSave(ipv6, new IptablesMatches(ipv6, transport, sets, filled)).read(save);
     }
 
     private Ruleset read(String save) {
-        Map<String, List<Rule>> chains = new HashMap<>();
-        Map<String, String> policies = new HashMap<>();
+        List<Ruleset.Hook> hooks = new ArrayList<>();
+        List<String> unrecognized = new ArrayList<>();
         String table = "filter";
         for (String line : (Iterable<String>) save.lines()::iterator) {
-            if (line.startsWith("*")) {
-                table = line.substring(1).strip();
-            } else if (line.startsWith(":")) {
-                String[] words = line.substring(1).split(" ");
-                chains.putIfAbsent(table + " " + words[0], new ArrayList<>());
-                policies.put(table + " " + words[0], words.length > 1 ? words[1] : "-");
-            } else if (line.startsWith("-A ")) {
-                List<String> words =
-                        WORD.matcher(line).results().map(MatchResult::group).toList();
-                if (words.size() > 1) {
-                    chains.computeIfAbsent(table + " " + words.get(1), chain -> new ArrayList<>())
-                            .add(rule(table, line, words.subList(2, words.size())));
+            Matcher chain = CHAIN.matcher(line);
+            List<String> words =
+                    WORD.matcher(line).results().map(MatchResult::group).toList();
+            if (line.startsWith("*") && PRIORITIES.containsKey(line.substring(1))) {
+                table = line.substring(1);
+            } else if (chain.matches() && chain.group(2).equals("-") != isBuiltIn(chain.group(1))) {
+                String name = table + " " + chain.group(1);
+                chains.putIfAbsent(name, new ArrayList<>());
+                Stage stage = STAGES.get(chain.group(1));
+                if (stage != null) {
+                    Action policy = chain.group(2).equals("DROP") ? new Action.Drop() : new Action.Accept();
+                    int priority = PRIORITIES.getOrDefault(table, 0);
+                    hooks.add(new Ruleset.Hook(name, stage, priority, table.equals("nat"), policy, List.of(), true));
                 }
+            } else if (line.startsWith("-A ") && words.size() > 1) {
+                String name = table + " " + words.get(1);
+                if (!chains.containsKey(name)) {
+                    unrecognized.add("iptables-save: " + line);
+                }
+                chains.computeIfAbsent(name, undeclared -> new ArrayList<>())
+                        .add(rule(table, line, words.subList(2, words.size())));
+            } else if (!(line.isBlank() || line.startsWith("# ") || line.equals("COMMIT"))) {
+                unrecognized.add("iptables-save: " + line);
             }
         }
-        List<Ruleset.Hook> hooks = new ArrayList<>();
-        for (String[] hook : HOOKS) {
-            String name = hook[0] + " " + hook[1];
-            if (chains.containsKey(name)) {
-                hooks.add(new Ruleset.Hook(
-                        name, !policies.getOrDefault(name, "ACCEPT").equals("DROP")));
-            }
-        }
-        return new Ruleset(ipv6, hooks, chains);
+        return new Ruleset(ipv6, hooks, chains, unrecognized);
+    }
+
+    private static boolean isBuiltIn(String chain) {
+        return STAGES.containsKey(chain) || chain.equals("OUTPUT");
     }
 
     private Rule rule(String table, String line, List<String> words) {
-        List<Condition> conditions = new ArrayList<>();
-        Action action = new Action.Nothing();
-        boolean not = false;
-        for (int i = 0; i < words.size(); i++) {
-            String option = words.get(i);
-            String value = i + 1 < words.size() ? words.get(i + 1) : "";
-            if (option.equals("!")) {
-                not = true;
-                continue;
-            }
-            if (option.equals("-j") || option.equals("-g")) {
-                // What stands behind a target belongs to it.
-                action = action(table, option, value, words.subList(Math.min(i + 2, words.size()), words.size()));
-                break;
-            }
-            if (option.equals("-m")) {
-                if (!KNOWN.contains(value)) {
-                    conditions.add(new Condition.Always(Fit.PERHAPS));
-                }
-                i++;
-                continue;
-            }
-            i += condition(option, not, words.subList(i + 1, words.size()), conditions);
-            not = false;
+        int end = 0;
+        while (end < words.size()
+                && !words.get(end).equals("-j")
+                && !words.get(end).equals("-g")) {
+            end += words.get(end).equals("--comment") ? 2 : 1;
         }
-        return new Rule(line, conditions, action);
-    }
-
-    /** Modules whose options are all looked at one by one. */
-    private static final Set<String> KNOWN = Set.of(
-            "tcp",
-            "udp",
-            "icmp",
-            "icmp6",
-            "multiport",
-            "comment",
-            "conntrack",
-            "state",
-            "set",
-            "mark",
-            "iprange",
-            "addrtype",
-            "limit",
-            "hashlimit",
-            "recent",
-            "connlimit");
-
-    /**
-     * Understands one option of a match.
-     *
-     * @return how many words behind it belong to it
-     */
-    private int condition(String option, boolean not, List<String> rest, List<Condition> conditions) {
-        String value = rest.isEmpty() ? "" : rest.get(0);
-        switch (option) {
-            case "-s", "--source" -> conditions.add(sources(value, not));
-            case "-d", "--destination" ->
-                conditions.add(Cidr.enclosing(value)
-                        .<Condition>map(network ->
-                                new Condition.Destinations(turned(AddressSet.of(ipv6, List.of(network)), not)))
-                        .orElse(PERHAPS));
-            case "-i", "--in-interface" -> conditions.add(new Condition.Arrival(List.of(value), not));
-            // What comes in for the node itself goes out nowhere.
-            case "-o", "--out-interface" -> conditions.add(always(not));
-            case "-p", "--protocol" ->
-                conditions.add(always((value.equals("all") || transport.isIn(List.of(value))) != not));
-            case "--dport", "--dports", "--destination-port", "--destination-ports" ->
-                conditions.add(ports(value, not));
-            // The sender chooses it, and nobody's program chooses zero.
-            case "--sport", "--sports", "--source-port", "--source-ports", "--tcp-option" ->
-                conditions.add(value.equals("0") ? always(not) : new Condition.Chosen());
-            case "--ports" -> conditions.add(PERHAPS);
-            case "--syn" -> {
-                conditions.add(always(!not));
-                return 0;
-            }
-            case "--tcp-flags" -> {
-                conditions.add(flags(value, rest.size() > 1 ? rest.get(1) : "", not));
-                return 2;
-            }
-            case "--ctstate", "--state" ->
-                conditions.add(always(List.of(value.split(",")).contains("NEW") != not));
-            case "--match-set" -> {
-                conditions.add(set(value, rest.size() > 1 ? rest.get(1) : "", not));
-                return 2;
-            }
-            case "--mark" -> conditions.add(mark(value, not));
-            case "--src-range" -> conditions.add(range(value, not));
-            case "--src-type" -> conditions.add(always(value.equals("UNICAST") != not));
-            case "--dst-type" -> conditions.add(always(value.equals("LOCAL") != not));
-            case "--icmp-type", "--icmpv6-type" -> conditions.add(new Condition.Always(Fit.NO));
-            case "--comment" -> {}
-            // Asked for is somebody who seldom calls: he is below every limit, and on no list of those who called
-            // before.
-            case "--limit", "--hashlimit-upto", "--connlimit-upto" -> conditions.add(always(!not));
-            case "--hashlimit-above", "--connlimit-above" -> conditions.add(always(not));
-            case "--rcheck", "--update", "--remove" -> {
-                conditions.add(always(not));
-                return 0;
-            }
-            case "--set", "--rsource", "--rdest", "--rttl", "--reap", "--connlimit-saddr", "--connlimit-daddr" -> {
-                return 0;
-            }
-            case "--limit-burst",
-                    "--hashlimit-burst",
-                    "--hashlimit-mode",
-                    "--hashlimit-name",
-                    "--hashlimit-srcmask",
-                    "--hashlimit-dstmask",
-                    "--hashlimit-htable-size",
-                    "--hashlimit-htable-max",
-                    "--hashlimit-htable-expire",
-                    "--hashlimit-htable-gcinterval",
-                    "--connlimit-mask",
-                    "--seconds",
-                    "--hitcount",
-                    "--name",
-                    "--mask" -> {}
-            case "-f" -> {
-                conditions.add(always(not));
-                return 0;
-            }
-            default -> {
-                conditions.add(PERHAPS);
-                // Whatever belongs to it: up to the next option.
-                int words = 0;
-                while (words < rest.size()
-                        && !rest.get(words).startsWith("-")
-                        && !rest.get(words).equals("!")) {
-                    words++;
-                }
-                return words;
-            }
+        List<Condition> conditions = matches.parse(words.subList(0, Math.min(end, words.size())));
+        if (end + 1 >= words.size()) {
+            // Without a target, a rule only counts packets. An unknown short option could be a new kind of target.
+            boolean counts = words.stream().noneMatch(UNKNOWN_OPTION.asMatchPredicate());
+            return new Rule(line, conditions, counts ? new Action.Nothing() : new Action.Unknown());
         }
-        return 1;
+        String target = words.get(end + 1);
+        String options = String.join(" ", words.subList(end + 2, words.size()));
+        String chain = table + " " + target;
+        Action jump = words.get(end).equals("-g") ? new Action.Goto(chain) : new Action.Jump(chain);
+        Optional<Action> action = chains.containsKey(chain) ? Optional.empty() : target(line, target, options);
+        return new Rule(line, conditions, action.orElse(options.isEmpty() ? jump : new Action.Unknown()));
     }
 
-    private static final Condition PERHAPS = new Condition.Always(Fit.PERHAPS);
-
-    private static Condition always(boolean met) {
-        return new Condition.Always(met ? Fit.YES : Fit.NO);
+    /** Empty if the target or one of its options is not recognized. */
+    private Optional<Action> target(String line, String target, String options) {
+        return switch (target) {
+            case "ACCEPT" -> when(options.isEmpty(), new Action.Accept());
+            case "DROP" -> when(options.isEmpty(), new Action.Drop());
+            case "REJECT" -> when(REJECT.matcher(options).matches(), new Action.Drop());
+            case "TARPIT" -> when(options.matches("(--(tarpit|honeypot|reset))?"), new Action.Drop());
+            case "RETURN" -> when(options.isEmpty(), new Action.Return());
+            case "NOTRACK" -> when(options.isEmpty(), new Action.Untrack());
+            case "CT" -> Optional.of(options.contains("--notrack") ? new Action.Untrack() : new Action.Nothing());
+            case "MARK", "CONNMARK", "HMARK" -> Optional.of(mark(options, target.equals("CONNMARK")));
+            case "REDIRECT" -> redirect(options);
+            case "DNAT", "NETMAP" -> Optional.of(translate(options).orElse(Action.Translate.unknown(ipv6)));
+            case "MASQUERADE" -> Optional.of(new Action.Masquerade(Optional.empty()));
+            case "SNAT" ->
+                translate(options).flatMap(Action.Translate::addresses).map(to -> new Action.Masquerade(to.first()));
+            case "TPROXY" -> divert(line, options);
+            default -> when(HARMLESS.contains(target), new Action.Nothing());
+        };
     }
 
-    private AddressSet turned(AddressSet who, boolean not) {
-        return not ? AddressSet.all(ipv6).minus(who) : who;
+    private static Optional<Action> when(boolean recognized, Action action) {
+        return recognized ? Optional.of(action) : Optional.empty();
     }
 
-    private Condition sources(String value, boolean not) {
-        return Cidr.enclosing(value)
-                .<Condition>map(network -> new Condition.Sources(turned(AddressSet.of(ipv6, List.of(network)), not)))
-                .orElse(PERHAPS);
-    }
-
-    private Condition range(String value, boolean not) {
-        String[] ends = value.split("-", -1);
-        return ends.length == 2
-                ? Cidr.range(ends[0], ends[1])
-                        .<Condition>map(networks -> new Condition.Sources(turned(AddressSet.of(ipv6, networks), not)))
-                        .orElse(PERHAPS)
-                : PERHAPS;
-    }
-
-    private Condition set(String name, String by, boolean not) {
-        AddressSet who = sets.addresses().get(name);
-        if (who == null || !(by.equals("src") || by.equals("dst"))) {
-            return PERHAPS;
+    private static Action.Mark mark(String options, boolean connection) {
+        Matcher set = SET_MARK.matcher(options);
+        if (set.matches()) {
+            return new Action.Mark(bits(set.group(2), connection), bits(set.group(1), connection), 0, 0);
         }
-        // A set of the other family has nobody of this one.
-        AddressSet mine = who.isIpv6() == ipv6 ? who : AddressSet.none(ipv6);
-        return by.equals("src")
-                ? new Condition.Sources(turned(mine, not))
-                : new Condition.Destinations(turned(mine, not));
+        Matcher copy = COPY_MARK.matcher(options);
+        if (!copy.matches()) {
+            return Action.Mark.UNKNOWN;
+        }
+        boolean save = copy.group(1).equals("save");
+        return new Action.Mark(bits(copy.group(save ? 3 : 2), save), 0, bits(copy.group(save ? 2 : 3), save), 0);
     }
 
-    private static Condition ports(String value, boolean not) {
-        List<Condition.Ports> ports = new ArrayList<>();
-        for (String item : value.split(",", -1)) {
-            Matcher range = PORTS.matcher(item);
-            if (!range.matches()) {
-                return PERHAPS;
-            }
-            int from = Integer.parseInt(range.group(1));
-            ports.add(new Condition.Ports(from, range.group(2) == null ? from : Integer.parseInt(range.group(2))));
-        }
-        return new Condition.Port(ports, not);
+    private static long bits(String number, boolean connection) {
+        return Marks.bits(Long.decode(number), connection);
     }
 
-    /** The first packet of a connection has SYN alone. */
-    private static Condition flags(String looked, String set, boolean not) {
-        List<String> mask = List.of(looked.equals("ALL") ? ALL : looked.split(","));
-        Set<String> wanted =
-                set.equals("NONE") ? Set.of() : new HashSet<>(List.of(set.equals("ALL") ? ALL : set.split(",")));
-        Set<String> there = mask.contains("SYN") ? Set.of("SYN") : Set.of();
-        return always(wanted.equals(there) != not);
+    private static Optional<Action> redirect(String options) {
+        Matcher to = REDIRECT.matcher(options);
+        return to.matches()
+                ? Optional.of(new Action.Translate(Optional.empty(), ports(Optional.ofNullable(to.group(1))), true))
+                : Optional.empty();
     }
 
-    private static final String[] ALL = {"FIN", "SYN", "RST", "PSH", "ACK", "URG"};
-
-    private static Condition mark(String value, boolean not) {
-        Matcher mark = MARK.matcher(value);
-        return mark.matches()
-                ? new Condition.Marked(
-                        Long.decode(mark.group(1)),
-                        mark.group(2) == null ? 0xffffffffL : Long.decode(mark.group(2)),
-                        not)
-                : PERHAPS;
+    private Optional<Action.Translate> translate(String options) {
+        Matcher to = NAT.matcher(options);
+        if (!to.matches()) {
+            return Optional.empty();
+        }
+        String addresses = (to.group(1) == null ? to.group(3) : to.group(1)).replaceAll("[\\[\\]]", "");
+        Optional<AddressSet> known = matches.addresses(addresses);
+        return known.isEmpty() && !addresses.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Action.Translate(known, ports(Optional.ofNullable(to.group(2))), false));
     }
 
-    private static Action action(String table, String option, String target, List<String> rest) {
-        if (target.equals("ACCEPT")) {
-            return new Action.Accept();
-        }
-        if (DROPS.contains(target)) {
-            return new Action.Drop();
-        }
-        if (LEADS_ELSEWHERE.contains(target)) {
-            return new Action.Elsewhere();
-        }
-        if (target.equals("RETURN")) {
-            return new Action.Return();
-        }
-        if (target.equals("MARK")) {
-            return marking(rest);
-        }
-        if (HARMLESS.contains(target)) {
-            return new Action.Nothing();
-        }
-        // Other targets are in capitals; a chain that is so, too, is known by its rules.
-        return option.equals("-g") ? new Action.Goto(table + " " + target) : new Action.Jump(table + " " + target);
+    private static Optional<Ports> ports(Optional<String> range) {
+        return range.map(text -> IptablesMatches.range(text).orElse(Ports.ALL));
     }
 
-    private static Action marking(List<String> rest) {
-        Matcher mark = MARK.matcher(rest.size() > 1 ? rest.get(1) : "");
-        return rest.size() > 1 && rest.get(0).equals("--set-xmark") && mark.matches()
-                ? new Action.Mark(
-                        Long.decode(mark.group(1)), mark.group(2) == null ? 0xffffffffL : Long.decode(mark.group(2)))
-                : new Action.Unknown();
+    private static Optional<Action> divert(String line, String options) {
+        Matcher to = TPROXY.matcher(options);
+        Optional<InetAddress> address = to.matches() ? Cidr.address(to.group(2)) : Optional.empty();
+        if (address.isEmpty()) {
+            return Optional.empty();
+        }
+        Action mark = to.group(3) == null
+                ? new Action.Nothing()
+                : new Action.Mark(bits(to.group(4), false), bits(to.group(3), false), 0, 0);
+        return Optional.of(new Action.Divert(
+                address.filter(one -> !one.isAnyLocalAddress()),
+                Integer.parseInt(to.group(1)),
+                new Action.Block(
+                        List.of(new Rule(line, List.of(), mark), new Rule(line, List.of(), new Action.Accept())),
+                        false),
+                new Action.Drop()));
     }
 }

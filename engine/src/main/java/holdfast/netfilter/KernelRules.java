@@ -6,6 +6,7 @@ import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
 import java.lang.ref.WeakReference;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -13,11 +14,7 @@ import java.util.regex.Pattern;
 /** The kernel's rules for incoming packets, as its own tools list them. */
 public final class KernelRules {
 
-    public static final Probe<KernelRules> PROBE = Probe.command(
-            "firewall.rules",
-            Perl.command(ScriptFile.beside(KernelRules.class, "rules.pl")),
-            Duration.ofSeconds(10),
-            output -> new KernelRules(Sections.parse(output.stdout()).finished()));
+    public static final Probe<KernelRules> PROBE = probe();
 
     private final Sections sections;
 
@@ -34,13 +31,26 @@ public final class KernelRules {
         }
     }
 
+    /** The same, with each large set reduced to whether it holds this address. The result is valid for this address only. */
+    public static Probe<KernelRules> probeFor(InetAddress caller) {
+        return probe(caller.getHostAddress());
+    }
+
+    private static Probe<KernelRules> probe(String... arguments) {
+        return Probe.command(
+                "firewall.rules",
+                Perl.command(ScriptFile.beside(KernelRules.class, "rules.pl"), arguments),
+                Duration.ofSeconds(10),
+                output -> new KernelRules(Sections.parse(output.stdout()).finished()));
+    }
+
     /** What {@code rules.pl} printed. */
     public Sections sections() {
         return sections;
     }
 
-    /** An address that others can reach, on another interface than the loopback. */
-    private static final Pattern GLOBAL_IPV6 = Pattern.compile("(?m)^\\d+: (?!lo\\b)\\S+\\s+inet6 .* scope global");
+    /** An address that others can reach, on any interface. */
+    private static final Pattern GLOBAL_IPV6 = Pattern.compile("\\s(?!fe80:|::1/)\\p{XDigit}*:[\\p{XDigit}:]+/");
 
     /** Whether others can reach this node by IPv6; unknown counts as yes. */
     public boolean speaksIpv6() {
@@ -53,7 +63,7 @@ public final class KernelRules {
         String tool = ipv6 ? "ip6tables" : "iptables";
         return filterTable(tool)
                 .then(table -> table.isEmpty() ? filterTable(tool + "-nft") : Reading.known(table))
-                .then(table -> Reading.known(ProxmoxChains.ofIptables(table, ipv6)));
+                .then(table -> Reading.known(ProxmoxChains.ofIptables(table, ipv6, new RuleSections(sections).sets())));
     }
 
     /** The chains of proxmox-firewall. */
@@ -75,7 +85,7 @@ public final class KernelRules {
     public Reading<PacketFilter> understood() {
         Reading<PacketFilter> made = filter.get();
         if (made == null) {
-            made = PacketFilter.of(sections);
+            made = new RuleSections(sections).filter();
             filter = new WeakReference<>(made);
         }
         return made.then(known -> Reading.known(known.unasked()));

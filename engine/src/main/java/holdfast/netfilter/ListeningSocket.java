@@ -4,6 +4,7 @@ import holdfast.text.Cidr;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,14 +26,12 @@ public record ListeningSocket(
         int port,
         String program) {
 
-    private static final Pattern LINE =
-            Pattern.compile("(tcp|udp)\\s+\\S+\\s+\\d+\\s+\\d+\\s+(\\S+?)(?:%([^\\s:\\]]+))?\\]?:(\\d{1,5})\\s.*");
+    private static final Pattern LINE = Pattern.compile(
+            "(tcp|udp)\\s+(?:LISTEN|UNCONN)\\s+\\d+\\s+\\d+\\s+(\\S+?)(?:%([^\\s:\\]]+))?\\]?:(\\d{1,5})\\s.*");
     private static final Pattern PROGRAM = Pattern.compile("users:\\(\\(\"([^\" ]*)");
 
-    /** A socket that would wait on all addresses. */
-    public static ListeningSocket anywhere(Transport transport, int port) {
-        return new ListeningSocket(transport, Optional.empty(), true, true, Optional.empty(), port, "");
-    }
+    /** These hold a published container port open while destination NAT sends its connections to the container. */
+    private static final Set<String> PUBLISHERS = Set.of("docker-proxy", "dockerd", "conmon");
 
     /** Understands {@code ss -H -ltunp}: {@code *} is both families, {@code [::]} IPv6 alone. */
     static List<ListeningSocket> parse(String sockets) {
@@ -43,6 +42,15 @@ public record ListeningSocket(
                 .toList();
     }
 
+    static List<String> unrecognized(String sockets) {
+        return sockets.isBlank()
+                ? List.of("ss lists no listening socket")
+                : sockets.lines()
+                        .filter(line -> parse(line).isEmpty())
+                        .map(line -> "ss: " + line.strip())
+                        .toList();
+    }
+
     private static Optional<ListeningSocket> of(Matcher line) {
         String where = line.group(2).replaceAll("[\\[\\]]", "");
         Optional<InetAddress> address = Cidr.address(where);
@@ -50,7 +58,8 @@ public record ListeningSocket(
             return Optional.empty();
         }
         boolean any = address.isEmpty() || address.get().isAnyLocalAddress();
-        boolean six = where.contains(":");
+        // An IPv4-mapped address takes IPv4 connections.
+        boolean six = address.filter(one -> one.getAddress().length == 16).isPresent();
         Matcher program = PROGRAM.matcher(line.group());
         return Optional.of(new ListeningSocket(
                 line.group(1).equals("tcp") ? Transport.TCP : Transport.UDP,
@@ -60,6 +69,20 @@ public record ListeningSocket(
                 Optional.ofNullable(line.group(3)),
                 Integer.parseInt(line.group(4)),
                 program.find() ? program.group(1) : ""));
+    }
+
+    boolean speaks(boolean wantsIpv6) {
+        return wantsIpv6 ? ipv6 : ipv4;
+    }
+
+    boolean listensOn(Endpoint endpoint) {
+        return port == endpoint.port()
+                && speaks(endpoint.isIpv6())
+                && address.map(endpoint.address()::equals).orElse(true);
+    }
+
+    boolean publishesContainer() {
+        return PUBLISHERS.contains(program);
     }
 
     /** Whether nobody but this machine reaches it. */

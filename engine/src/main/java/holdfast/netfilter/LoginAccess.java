@@ -4,40 +4,67 @@ import holdfast.text.Cidr;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The addresses from which sshd lets anybody log in at all, where each entry of {@code AllowUsers} names some (sshd_config(5)).
+ * The addresses from which sshd allows any login, if every entry of {@code AllowUsers} names addresses (sshd_config(5)).
  *
- * @param networks empty where somebody may come from anywhere, or it cannot be told
+ * @param networks empty if a login may be possible from any address
+ * @param ports the ports of this configuration; another sshd may have its own. Empty for all
  */
-record LoginAccess(Optional<List<Cidr>> networks) {
+record LoginAccess(Optional<List<Cidr>> networks, List<String> ports) {
 
-    /** @param lines what {@code sshd -T} says of it, such as {@code allowusers root@10.0.0.0/8 ops@192.0.2.7} */
-    static LoginAccess parse(String lines) {
-        List<Cidr> networks = new ArrayList<>();
-        List<String> entries = lines.lines()
-                .flatMap(line -> Stream.of(line.split("\\s+")).skip(1))
-                .filter(entry -> !entry.startsWith("!"))
+    /** The complete octets or groups before the first wildcard. */
+    private static final Pattern WILDCARD = Pattern.compile(
+            "(?:((?:\\d{1,3}\\.){1,3})[\\d.]*|((?:\\p{XDigit}{1,4}:){1,7})[\\p{XDigit}:]*)[*?][\\p{XDigit}.:*?]*");
+
+    /** @param settings lines of {@code sshd -T}, such as {@code allowusers root@10.0.0.0/8 ops@192.0.2.*} */
+    static LoginAccess parse(String settings) {
+        List<String> ports = values(settings, "listenaddress")
+                .map(address -> address.substring(address.lastIndexOf(':') + 1))
                 .toList();
-        for (String entry : entries) {
-            // A name, a pattern or nothing behind the @ may stand for anybody.
-            Optional<Cidr> from = Optional.of(entry.lastIndexOf('@'))
-                    .filter(at -> at >= 0)
-                    .flatMap(at -> Cidr.enclosing(entry.substring(at + 1)));
-            if (from.isEmpty()) {
-                return new LoginAccess(Optional.empty());
+        // With reverse DNS, a wildcard also matches host names, which the client controls.
+        boolean wildcards = values(settings, "usedns").toList().equals(List.of("no"));
+        List<Cidr> networks = new ArrayList<>();
+        for (String entry : values(settings, "allowusers").toList()) {
+            String hosts = entry.contains("@") ? entry.substring(entry.lastIndexOf('@') + 1) : "*";
+            for (String host : hosts.split(",", -1)) {
+                Optional<Cidr> from = Cidr.enclosing(host).or(() -> wildcards ? enclosing(host) : Optional.empty());
+                if (from.isEmpty() && !host.startsWith("!")) {
+                    return new LoginAccess(Optional.empty(), ports);
+                }
+                from.ifPresent(networks::add);
             }
-            networks.add(from.get());
         }
-        return new LoginAccess(networks.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(networks)));
+        return new LoginAccess(networks.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(networks)), ports);
     }
 
-    static boolean isAskedBy(ListeningSocket socket) {
-        return socket.program().equals("sshd");
+    private static Stream<String> values(String settings, String keyword) {
+        return settings.lines()
+                .filter(line -> line.startsWith(keyword + " "))
+                .flatMap(line -> Stream.of(line.split("\\s+")).skip(1));
     }
 
-    AddressSet callers(boolean ipv6) {
-        return networks.map(known -> AddressSet.of(ipv6, known)).orElseGet(() -> AddressSet.all(ipv6));
+    /** A network that holds every address that a pattern matches. */
+    private static Optional<Cidr> enclosing(String pattern) {
+        Matcher start = WILDCARD.matcher(pattern);
+        if (!start.matches()) {
+            return Optional.empty();
+        }
+        if (start.group(1) == null) {
+            return Cidr.enclosing(start.group(2) + ":/" + 16 * start.group(2).split(":").length);
+        }
+        int octets = start.group(1).split("\\.").length;
+        return Cidr.enclosing(start.group(1) + "0.".repeat(3 - octets) + "0/" + 8 * octets);
+    }
+
+    Answer restrict(ListeningSocket socket, Answer answer) {
+        return networks.filter(known -> socket.program().equals("sshd")
+                        && (ports.isEmpty() || ports.contains(Integer.toString(socket.port()))))
+                .map(known -> AddressSet.of(answer.in().isIpv6(), known))
+                .map(allowed -> answer.refusing(allowed, allowed, "sshd's AllowUsers"))
+                .orElse(answer);
     }
 }

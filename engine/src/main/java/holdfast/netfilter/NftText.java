@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** A rule of nftables as people write it, from the JSON that is easier to understand: for messages alone. */
@@ -28,13 +29,19 @@ final class NftText {
                     words.add(kind + " " + body.path("target").asString(""));
                 case "counter" -> {}
                 case "vmap" -> words.add(value(body.path("key")) + " vmap " + value(body.path("data")));
+                case "dnat", "snat", "redirect", "tproxy" ->
+                    words.add(kind
+                            + (body.has("addr") || body.has("port") ? " to " : "")
+                            + (body.has("addr") ? value(body.path("addr")) : "")
+                            + (body.has("port") ? ":" + value(body.path("port")) : ""));
+                case "mangle" -> words.add(value(body.path("key")) + " set " + value(body.path("value")));
                 default -> words.add(kind);
             }
         }
         return String.join(" ", words);
     }
 
-    private static String value(JsonNode node) {
+    static String value(JsonNode node) {
         if (node.isValueNode()) {
             return node.asString("");
         }
@@ -43,12 +50,11 @@ final class NftText {
             node.forEach(one -> all.add(value(one)));
             return String.join(" : ", all);
         }
-        return Optional.of(node.path("payload"))
-                .filter(payload -> payload.has("field"))
-                .map(payload -> payload.path("protocol").asString("") + " "
-                        + payload.path("field").asString(""))
-                .or(() -> key(node, "meta"))
-                .or(() -> key(node, "ct"))
+        if (node.has("concat")) {
+            return node.path("concat").valueStream().map(NftText::value).collect(Collectors.joining(" . "));
+        }
+        return Optional.of(NftMatches.field(node))
+                .filter(field -> !field.isEmpty())
                 .or(() -> node.has("prefix")
                         ? Optional.of(node.path("prefix").path("addr").asString("") + "/"
                                 + node.path("prefix").path("len").asString(""))
@@ -62,11 +68,5 @@ final class NftText {
                     node.path("set").forEach(one -> all.add(value(one)));
                     return all.isEmpty() ? node.toString() : "{ " + String.join(", ", all) + " }";
                 });
-    }
-
-    private static Optional<String> key(JsonNode node, String kind) {
-        return node.path(kind).has("key")
-                ? Optional.of(kind + " " + node.path(kind).path("key").asString(""))
-                : Optional.empty();
     }
 }

@@ -1,208 +1,231 @@
 package holdfast.netfilter;
 
-import holdfast.probe.Reading;
-import holdfast.probe.Sections;
+import holdfast.text.Cidr;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/**
- * Who can open a connection to a machine, by all lists of rules that its kernel holds: iptables in both of its back ends, and
- * nftables. Each of them has to let a packet in.
- */
+/** Who can open a connection to a node, according to iptables in both of its back ends, nftables, and the services' own lists. */
 public final class PacketFilter {
 
-    /** What the lists of one address family say for one transport. */
-    private record Lists(boolean ipv6, Transport transport) {}
-
-    /**
-     * So many rules are asked for all questions about a machine together. Chains that lead into each other in circles, as no
-     * kernel has them, would otherwise take a second for each of thousands of sockets.
-     */
+    /** How many rules are tested for all queries together. A node could send chains that jump to each other in a loop. */
     private static final int MOST = 5_000_000;
 
-    private final AtomicInteger left = new AtomicInteger(MOST);
-    private final Map<Lists, List<Ruleset>> lists;
+    private final List<Netfilter> netfilters;
     private final Interfaces interfaces;
     private final List<ListeningSocket> sockets;
     private final ProxyAccess proxies;
     private final LoginAccess logins;
+    private final List<String> unrecognized;
 
-    private PacketFilter(
-            Map<Lists, List<Ruleset>> lists,
-            Interfaces interfaces,
+    PacketFilter(
+            List<Netfilter> netfilters,
             List<ListeningSocket> sockets,
             ProxyAccess proxies,
-            LoginAccess logins) {
+            LoginAccess logins,
+            List<String> unrecognized,
+            boolean outsideLargeSets) {
+        AtomicInteger budget = new AtomicInteger(MOST);
+        this.netfilters = netfilters.stream()
+                .map(netfilter -> netfilter.with(outsideLargeSets, budget))
+                .toList();
+        this.interfaces = netfilters.getFirst().routing().interfaces();
+        this.sockets = List.copyOf(sockets);
         this.proxies = proxies;
         this.logins = logins;
-        this.lists = Map.copyOf(lists);
-        this.interfaces = interfaces;
-        this.sockets = List.copyOf(sockets);
+        this.unrecognized = List.copyOf(unrecognized);
     }
 
-    /** The same for another one's questions: what was asked of this one does not count against them. */
+    /** The same with a new budget. */
     PacketFilter unasked() {
-        return new PacketFilter(lists, interfaces, sockets, proxies, logins);
+        return new PacketFilter(netfilters, sockets, proxies, logins, unrecognized, false);
     }
 
-    static Reading<PacketFilter> of(Sections sections) {
-        return sections.text("addresses")
-                .then(addresses -> sections.text("ways")
-                        .then(ways -> sections.text("ways6")
-                                .then(ways6 -> sections.text("sockets")
-                                        .then(sockets -> rules(sections)
-                                                .then(rules -> Reading.known(new PacketFilter(
-                                                        rules,
-                                                        Interfaces.parse(addresses, ways, ways6),
-                                                        ListeningSocket.parse(sockets),
-                                                        ProxyAccess.parse(sections.section("proxies")
-                                                                .map(Sections.Section::text)
-                                                                .orElse("")),
-                                                        LoginAccess.parse(sections.section("logins")
-                                                                .filter(Sections.Section::ok)
-                                                                .map(Sections.Section::text)
-                                                                .orElse("")))))))));
+    /** The same for clients that are in none of the sets that were too large to transfer. */
+    public PacketFilter outsideLargeSets() {
+        return new PacketFilter(netfilters, sockets, proxies, logins, unrecognized, true);
     }
 
-    private static Reading<Map<Lists, List<Ruleset>>> rules(Sections sections) {
-        IpSets sets = IpSets.parse(sections.section("sets")
-                .filter(Sections.Section::ok)
-                .map(Sections.Section::text)
-                .orElse(""));
-        Map<Lists, List<Ruleset>> lists = new HashMap<>();
-        for (boolean ipv6 : List.of(false, true)) {
-            for (Transport transport : Transport.values()) {
-                lists.put(new Lists(ipv6, transport), new ArrayList<>());
-            }
-        }
-        for (String name : List.of("iptables", "iptables-nft", "ip6tables", "ip6tables-nft")) {
-            if (sections.section(name).isPresent()) {
-                switch (sections.text(name)) {
-                    case Reading.Unknown<String>(var why) -> {
-                        return new Reading.Unknown<>(why);
-                    }
-                    case Reading.Known<String>(var text) -> {
-                        boolean ipv6 = name.startsWith("ip6");
-                        for (Transport transport : Transport.values()) {
-                            lists.getOrDefault(new Lists(ipv6, transport), new ArrayList<>())
-                                    .add(IptablesSave.parse(text, ipv6, transport, sets));
-                        }
-                    }
-                }
-            }
-        }
-        if (sections.section("nft").isPresent()) {
-            switch (sections.text("nft")) {
-                case Reading.Unknown<String>(var why) -> {
-                    return new Reading.Unknown<>(why);
-                }
-                case Reading.Known<String>(var text) ->
-                    lists.forEach((list, rules) -> rules.add(NftRuleset.parse(
-                            text,
-                            list.ipv6(),
-                            list.transport(),
-                            listed(sections, list.ipv6() ? "ip6tables-nft" : "iptables-nft"))));
-            }
-        }
-        return Reading.known(lists);
+    /** An upper bound for the share of all addresses that is in those sets; 0 if there are none. */
+    public double largeSetShare(boolean ipv6) {
+        return netfilter(ipv6, Transport.TCP).largeSets().values().stream()
+                .mapToDouble(Double::doubleValue)
+                .sum();
     }
 
-    /** The tables that iptables tells itself: of one that it finds incompatible it says so, and no more. */
-    private static Set<String> listed(Sections sections, String name) {
-        return sections.section(name).stream()
-                .flatMap(section -> section.text().lines())
-                .filter(line -> line.startsWith("*"))
-                .map(line -> line.substring(1).strip())
-                .collect(Collectors.toSet());
+    /** Input that was not recognized and could open any port. While there is any, no port is known to be closed. */
+    public List<String> unrecognized() {
+        return unrecognized;
     }
 
-    /** The sockets that others may reach. */
+    /** The sockets that other hosts can address directly. */
     public List<ListeningSocket> sockets() {
         return sockets.stream().filter(socket -> !socket.isLocal()).toList();
     }
 
-    /** Who can open a connection to a socket over one address family; empty where it does not speak it. */
-    public Optional<Answer> callers(ListeningSocket socket, boolean ipv6) {
-        if (!(ipv6 ? socket.ipv6() : socket.ipv4())) {
-            return Optional.empty();
-        }
-        Optional<Answer> all = Optional.empty();
-        for (Map.Entry<String, AddressSet> link : interfaces.behind(ipv6).entrySet()) {
-            if (socket.link().filter(only -> !only.equals(link.getKey())).isPresent()) {
-                continue;
-            }
-            List<InetAddress> own = socket.address()
-                    .map(List::of)
-                    .orElseGet(
-                            () -> interfaces.own(link.getKey(), ipv6, looksAtDestinations(ipv6, socket.transport())));
-            for (InetAddress to : own) {
-                Answer answer = ask(ipv6, socket.transport(), new Connection(to, socket.port(), link.getKey()))
-                        .of(link.getValue());
-                all = Optional.of(all.map(before -> before.or(answer)).orElse(answer));
-            }
-        }
-        return served(socket, ipv6, all);
+    /** All sockets: a NAT rule can also lead to one on the loopback interface. */
+    public List<ListeningSocket> allSockets() {
+        return sockets;
     }
 
-    private Optional<Answer> served(ListeningSocket socket, boolean ipv6, Optional<Answer> all) {
-        if (ProxyAccess.isAskedBy(socket)) {
-            return all.map(answer -> answer.refusing(proxies.callers(ipv6), "/etc/default/pveproxy"));
-        }
-        return LoginAccess.isAskedBy(socket)
-                ? all.map(answer -> answer.refusing(logins.callers(ipv6), "sshd's AllowUsers"))
-                : all;
-    }
-
-    /** The interfaces by which somebody gets answers. */
+    /** The interfaces that have routes. */
     public Set<String> links() {
         Set<String> links = new TreeSet<>(interfaces.behind(false).keySet());
         links.addAll(interfaces.behind(true).keySet());
         return links;
     }
 
-    /** Who gets answers by an interface, as the routes say. */
+    /** The addresses that are routed through an interface. */
     public AddressSet behind(String link, boolean ipv6) {
         return interfaces.behind(ipv6).getOrDefault(link, AddressSet.none(ipv6));
     }
 
-    /**
-     * Whom the rules let in of all who might come by one interface, wherever the routes say that they are; empty where the socket
-     * is not to be had there.
-     */
+    /** The directly attached networks of an interface. */
+    public List<Cidr> networks(String link) {
+        return interfaces.networks(link);
+    }
+
+    /** Who can connect to a socket through any port; empty if it cannot be addressed in this family. */
+    public Optional<Answer> callers(ListeningSocket socket, boolean ipv6) {
+        return callersByPort(socket, ipv6).values().stream().reduce(Answer::or);
+    }
+
+    /** Who can connect to a socket, by the port that they connect to: its own, or one that is redirected to it. */
+    public SortedMap<Integer, Answer> callersByPort(ListeningSocket socket, boolean ipv6) {
+        return fromAllLinks(ipv6, link -> fromLink(socket, ipv6, link, Optional.empty()));
+    }
+
+    /** Who reaches a socket by connecting to this port. */
+    public Optional<Answer> callersOfPort(ListeningSocket socket, boolean ipv6, int port) {
+        return Optional.ofNullable(fromAllLinks(ipv6, link -> fromLink(socket, ipv6, link, Optional.of(port)))
+                .get(port));
+    }
+
+    /** Which source addresses the rules accept on one interface, regardless of the routes. */
     public Optional<Answer> callers(ListeningSocket socket, boolean ipv6, String link) {
-        if (!(ipv6 ? socket.ipv6() : socket.ipv4())
+        return fromLink(socket, ipv6, link, Optional.empty()).values().stream().reduce(Answer::or);
+    }
+
+    /** Whose connections to this port are forwarded to another host. */
+    public Answer forwarded(Transport transport, int port, boolean ipv6) {
+        Netfilter netfilter = netfilter(ipv6, transport);
+        return fromAllLinks(
+                        ipv6,
+                        link -> ask(
+                                netfilter,
+                                link,
+                                interfaces.own(link, ipv6),
+                                Optional.of(port),
+                                (to, any) -> new Goal(
+                                        new Endpoint(elsewhere(link, ipv6).orElse(to), port), Packet::isForwarded)))
+                .getOrDefault(port, Answer.nobody(ipv6));
+    }
+
+    /** An address that is not the node's, for a translation with an unknown target. */
+    private Optional<InetAddress> elsewhere(String link, boolean ipv6) {
+        return behind(link, ipv6).first().filter(address -> !interfaces.isOwn(address));
+    }
+
+    private SortedMap<Integer, Answer> fromLink(
+            ListeningSocket socket, boolean ipv6, String link, Optional<Integer> port) {
+        Netfilter netfilter = netfilter(ipv6, socket.transport());
+        if (!socket.speaks(ipv6)
                 || socket.link().filter(only -> !only.equals(link)).isPresent()) {
-            return Optional.empty();
+            return new TreeMap<>();
         }
-        Optional<Answer> all = Optional.empty();
-        for (InetAddress to : socket.address()
-                .map(List::of)
-                .orElseGet(() -> interfaces.onLink(link, ipv6, looksAtDestinations(ipv6, socket.transport())))) {
-            Answer answer = ask(ipv6, socket.transport(), new Connection(to, socket.port(), link));
-            all = Optional.of(all.map(before -> before.or(answer)).orElse(answer));
-        }
-        return served(socket, ipv6, all);
+        List<InetAddress> own = interfaces.own(link, ipv6);
+        // Without a routable address, a neighbour can still use the link-local one.
+        List<InetAddress> bound =
+                socket.address().map(List::of).orElse(own.isEmpty() ? interfaces.addresses(link, ipv6) : own);
+        List<Netfilter.Translation> translations = netfilter.translationsTo(set -> bound.stream()
+                        .anyMatch(set::contains)
+                || (socket.address().isEmpty()
+                        && set.first().filter(InetAddress::isLoopbackAddress).isPresent()));
+        Stream<InetAddress> direct = socket.isLocal() ? Stream.empty() : bound.stream();
+        List<InetAddress> targets = Stream.concat(
+                        direct, translations.isEmpty() ? Stream.empty() : entries(own, translations))
+                .distinct()
+                .limit(netfilter.testsDestinations() ? Long.MAX_VALUE : 1)
+                .toList();
+        boolean redirected = translations.stream().anyMatch(nat -> nat.leadsTo(socket.port()));
+        SortedMap<Integer, Answer> answers = ask(
+                netfilter,
+                link,
+                bound.isEmpty() ? List.of() : targets,
+                port.or(() -> redirected ? Optional.empty() : Optional.of(socket.port())),
+                (to, asked) -> goal(socket, bound.contains(to) ? to : bound.getFirst(), new Endpoint(to, asked)));
+        answers.replaceAll((key, answer) -> logins.restrict(socket, proxies.restrict(socket, answer)));
+        return answers;
     }
 
-    private boolean looksAtDestinations(boolean ipv6, Transport transport) {
-        return lists.getOrDefault(new Lists(ipv6, transport), List.of()).stream()
-                .anyMatch(Ruleset::looksAtDestinations);
+    /** The addresses that a client may connect to: a NAT rule can also name one that is only routed to the node. */
+    static Stream<InetAddress> entries(List<InetAddress> own, List<Netfilter.Translation> translations) {
+        return Stream.concat(
+                own.stream(),
+                translations.stream()
+                        .flatMap(nat -> nat.conditions().stream())
+                        .flatMap(condition -> condition instanceof Condition.Destinations(var where, var original)
+                                        && own.stream().noneMatch(where::contains)
+                                ? where.first().stream()
+                                : Stream.empty())
+                        .filter(address -> !address.isLoopbackAddress() && !address.isAnyLocalAddress()));
     }
 
-    /** Who may open this connection, whoever is behind the interface. */
-    private Answer ask(boolean ipv6, Transport transport, Connection connection) {
-        Answer answer = new Answer(AddressSet.all(ipv6), AddressSet.none(ipv6), AddressSet.none(ipv6), List.of());
-        for (Ruleset rules : lists.getOrDefault(new Lists(ipv6, transport), List.of())) {
-            answer = answer.and(rules.ask(connection, left));
+    private static Goal goal(ListeningSocket socket, InetAddress address, Endpoint asked) {
+        boolean published = socket.publishesContainer() && socket.listensOn(asked);
+        return new Goal(
+                new Endpoint(address, socket.port()),
+                packet -> packet.isForwarded() ? published : socket.listensOn(packet.destination()));
+    }
+
+    /**
+     * @param port empty for the goal's own port and all ports that are redirected to it
+     * @param goals the goal for an address and a port; the port is 0 for the search through all ports
+     */
+    static SortedMap<Integer, Answer> ask(
+            Netfilter netfilter,
+            String link,
+            List<InetAddress> targets,
+            Optional<Integer> port,
+            BiFunction<InetAddress, Integer, Goal> goals) {
+        SortedMap<Integer, Answer> answers = new TreeMap<>();
+        for (InetAddress to : targets) {
+            Goal anyPort = goals.apply(to, 0);
+            int asked = port.orElse(anyPort.endpoint().port());
+            if (port.isEmpty()) {
+                netfilter
+                        .askOtherPorts(to, link, anyPort)
+                        .forEach((other, answer) -> answers.merge(other, answer, Answer::or));
+            }
+            // Last, so that it reports an exhausted budget.
+            answers.merge(asked, netfilter.ask(new Connection(to, asked, link), goals.apply(to, asked)), Answer::or);
         }
-        return answer;
+        return answers;
+    }
+
+    /** A connection needs replies, so only the addresses that are routed through an interface count there. */
+    SortedMap<Integer, Answer> fromAllLinks(boolean ipv6, Function<String, SortedMap<Integer, Answer>> query) {
+        SortedMap<Integer, Answer> all = new TreeMap<>();
+        for (Map.Entry<String, AddressSet> link : new TreeMap<>(interfaces.behind(ipv6)).entrySet()) {
+            query.apply(link.getKey())
+                    .forEach((port, answer) -> all.merge(port, answer.of(link.getValue()), Answer::or));
+        }
+        return all;
+    }
+
+    Netfilter netfilter(boolean ipv6, Transport transport) {
+        return netfilters.stream()
+                .filter(netfilter -> netfilter.ipv6() == ipv6 && netfilter.transport() == transport)
+                .findFirst()
+                .orElseThrow();
     }
 }

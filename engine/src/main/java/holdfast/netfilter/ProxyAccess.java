@@ -4,62 +4,80 @@ import holdfast.text.Cidr;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The list of {@code /etc/default/pveproxy} by which pveproxy and spiceproxy refuse callers themselves: whom both lines name, or
- * neither, {@code POLICY} decides about, so that {@code ALLOW_FROM} alone refuses nobody (pve-http-server, APIServer/Utils.pm).
+ * The access list of pveproxy and spiceproxy in {@code /etc/default/pveproxy}. {@code POLICY} decides about an address that is in
+ * both lists or in neither, so {@code ALLOW_FROM} alone refuses nobody (pve-http-server, APIServer/AnyEvent.pm).
  *
- * @param allowed {@code ALLOW_FROM}; empty where it is not there
- * @param denied {@code DENY_FROM}, likewise
- * @param open whether {@code POLICY} is not {@code deny}
+ * @param policy {@code POLICY}
+ * @param literal false if the file, which bash evaluates, has more than assignments of literal values
  */
-record ProxyAccess(List<Cidr> allowed, List<Cidr> denied, boolean open) {
+record ProxyAccess(Networks allowed, Networks denied, String policy, boolean literal) {
 
     private static final Pattern LINE =
-            Pattern.compile("(?m)^\\s*(?:export\\s+)?(ALLOW_FROM|DENY_FROM|POLICY)=[\"']?([^\"'#\\n]*)");
+            Pattern.compile("\\s*(?:export\\s+)?(ALLOW_FROM|DENY_FROM|POLICY)=([\"']?)([^\"'#]*?)\\2(?:\\s+#.*|\\s*)");
+
+    /** @param complete false if an entry was not recognized */
+    record Networks(List<Cidr> known, boolean complete) {
+
+        static Networks parse(String list) {
+            List<Cidr> networks = new ArrayList<>();
+            boolean complete = true;
+            for (String item :
+                    list.replaceAll("(?<![^,])all(?![^,])", "0.0.0.0/0,::/0").split(",", -1)) {
+                String[] ends = item.strip().split(" ?- ?", -1);
+                Optional<List<Cidr>> read = ends.length == 2
+                        ? Cidr.range(ends[0], ends[1])
+                        : Cidr.parse(ends[0])
+                                .filter(network -> ends.length == 1)
+                                .map(List::of);
+                read.ifPresent(networks::addAll);
+                complete &= read.isPresent() || item.isEmpty();
+            }
+            return new Networks(List.copyOf(networks), complete);
+        }
+
+        AddressSet addresses(boolean ipv6, boolean upperBound) {
+            return upperBound && !complete ? AddressSet.all(ipv6) : AddressSet.of(ipv6, known);
+        }
+    }
 
     static ProxyAccess parse(String lines) {
         Map<String, String> values = new HashMap<>();
-        Matcher line = LINE.matcher(lines);
-        while (line.find()) {
-            values.put(line.group(1), line.group(2).strip());
+        boolean literal = true;
+        for (String text : lines.lines().toList()) {
+            Matcher line = LINE.matcher(text);
+            if (line.matches()) {
+                values.put(line.group(1), line.group(3));
+            } else {
+                literal = false;
+            }
         }
         return new ProxyAccess(
-                networks(values.getOrDefault("ALLOW_FROM", "")),
-                networks(values.getOrDefault("DENY_FROM", "")),
-                !values.getOrDefault("POLICY", "").toLowerCase(Locale.ROOT).equals("deny"));
+                Networks.parse(values.getOrDefault("ALLOW_FROM", "")),
+                Networks.parse(values.getOrDefault("DENY_FROM", "")),
+                values.getOrDefault("POLICY", ""),
+                literal);
     }
 
-    private static List<Cidr> networks(String list) {
-        List<Cidr> networks = new ArrayList<>();
-        for (String item : list.split(",", -1)) {
-            if (item.equals("all")) {
-                Cidr.parse("0.0.0.0/0").ifPresent(networks::add);
-                Cidr.parse("::/0").ifPresent(networks::add);
-                continue;
-            }
-            String[] ends = item.split("-", -1);
-            Optional<List<Cidr>> read = ends.length == 2
-                    ? Cidr.range(ends[0], ends[1])
-                    : Cidr.parse(item).map(List::of);
-            read.ifPresent(networks::addAll);
+    Answer restrict(ListeningSocket socket, Answer answer) {
+        boolean ipv6 = answer.in().isIpv6();
+        return socket.program().startsWith("pveproxy") || socket.program().startsWith("spiceproxy")
+                ? answer.refusing(callers(ipv6, false), callers(ipv6, true), "/etc/default/pveproxy")
+                : answer;
+    }
+
+    private AddressSet callers(boolean ipv6, boolean upperBound) {
+        if (!literal) {
+            return AddressSet.none(ipv6).complement(upperBound);
         }
-        return networks;
-    }
-
-    static boolean isAskedBy(ListeningSocket socket) {
-        return socket.program().startsWith("pveproxy") || socket.program().startsWith("spiceproxy");
-    }
-
-    /** Whom it lets through. */
-    AddressSet callers(boolean ipv6) {
-        AddressSet allow = AddressSet.of(ipv6, allowed);
-        AddressSet deny = AddressSet.of(ipv6, denied);
-        return open ? AddressSet.all(ipv6).minus(deny.minus(allow)) : allow.minus(deny);
+        AddressSet allow = allowed.addresses(ipv6, upperBound);
+        AddressSet deny = denied.addresses(ipv6, !upperBound);
+        boolean open = policy.matches("|allow") || (upperBound && !policy.equals("deny"));
+        return open ? deny.minus(allow).complement(true) : allow.minus(deny);
     }
 }

@@ -1,11 +1,19 @@
 package holdfast.netfilter;
 
 import java.util.List;
+import java.util.Set;
 
 /** The protocol of a connection, with the names and the number that lists of rules know it by. */
 public enum Transport {
     TCP("tcp", "6"),
     UDP("udp", "17");
+
+    /** The names from /etc/protocols, iptables and nft that firewalls use. */
+    static final Set<String> PROTOCOLS =
+            Set.of(("tcp udp udplite sctp dccp icmp icmpv6 ipv6-icmp igmp ipencap ipip ipv6 gre esp ah "
+                            + "comp ipcomp ospf eigrp isis pim vrrp l2tp rsvp etherip encap mh mobility-header ipv6-route ipv6-frag "
+                            + "ipv6-nonxt ipv6-opts")
+                    .split(" "));
 
     private final String word;
     private final String number;
@@ -20,7 +28,13 @@ public enum Transport {
         return word;
     }
 
-    boolean isIn(List<String> protocols) {
-        return protocols.contains(word) || protocols.contains(number);
+    /** Whether it is one of these protocols, or is not; a name that is not recognized could mean any protocol. */
+    Condition isIn(List<String> protocols, boolean not) {
+        if (protocols.contains(word) || protocols.contains(number)) {
+            return Condition.always(!not);
+        }
+        return protocols.stream().allMatch(name -> PROTOCOLS.contains(name) || name.matches("[1-9]\\d{0,2}"))
+                ? Condition.always(not)
+                : Condition.UNRECOGNIZED;
     }
 }

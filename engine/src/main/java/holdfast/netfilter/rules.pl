@@ -1,22 +1,40 @@
-# The rules of the kernel that a packet for the node itself can meet: guests have thousands of others. Only what is loaded is
-# asked for; to list a table that is not there would load its module. Given: sections.pl.
-#
-# First what is small, since an answer has an end: what waits for others, on which of this machine's addresses, and who is behind
-# its interfaces.
-contents("proxies", "/etc/default/pveproxy", sub { join "", map { /^\s*(?:export\s+)?(?:ALLOW_FROM|DENY_FROM|POLICY)=/ ? "$_\n" : () } split /\n/, $_[0] });
-# sshd is asked only where its files name somebody's addresses; a Match block may name others for some callers.
-my @sshd = map { slurp($_) // "" } "/etc/ssh/sshd_config", glob "/etc/ssh/sshd_config.d/*.conf";
-if ((grep { /^\s*AllowUsers\s.*\@/mi } @sshd) && !grep { /^\s*Match\s.*^\s*AllowUsers\s/msi } @sshd) {
+# The kernel's rules for packets that are addressed to the node or routed by it; guests have thousands of others. Only what is
+# loaded is queried, because listing a missing table would load its module. Given: sections.pl. The optional argument is an
+# address to look up in the sets that are too large to transfer.
+my ($caller) = @ARGV;
+# The small sections come first, since the output is limited. bash evaluates pveproxy's file: of any line that is not a plain
+# assignment, only the number is printed.
+sub proxy_settings {
+    my ($text) = @_;
+    my ($said, $number) = ("", 0);
+    for (split /\n/, $text) {
+        $number++;
+        if (/^\s*(?:export\s+)?(?:ALLOW_FROM|DENY_FROM|POLICY)=/) { $said .= "$_\n" }
+        elsif (!/^\s*(?:(?:export\s+)?\w+=(?:"[^"]*"|'[^']*'|[^\s"';&|]*)\s*)?(?:#.*)?$/) { $said .= "line $number\n" }
+    }
+    return $said;
+}
+contents("proxies", "/etc/default/pveproxy", \&proxy_settings);
+# sshd is queried only if AllowUsers names addresses, and no Match block can replace it.
+my (@sshd, %included);
+for (my @files = "/etc/ssh/sshd_config"; defined(my $file = shift @files);) {
+    next if $included{$file}++;
+    push @sshd, slurp($file) // "";
+    push @files, map { glob(m{^/} ? $_ : "/etc/ssh/$_") } map { split ' ', tr/"//dr } $sshd[-1] =~ /^\s*Include[\s=]+(.*)/mgi;
+}
+if ((grep { /^\s*AllowUsers[\s=].*\@/mi } @sshd) && !grep { /^\s*Match[\s=].*^\s*(?:AllowUsers|Include)[\s=]/msi } @sshd) {
     my ($text, $status) = output("/usr/sbin/sshd", "-T");
-    section("logins", join("", $text =~ /^allowusers .*\n/mgi), $status);
+    section("logins", join("", $text =~ /^(?:allowusers|usedns|listenaddress) .*\n/mgi), $status);
 }
 my ($sockets, $unlisted) = output("ss", "-H", "-ltunp");
 section("sockets", $sockets, $unlisted);
 told("addresses", "ip", "-o", "addr", "show");
 contents("routes", "/proc/net/route");
 contents("routes6", "/proc/net/ipv6_route");
-told("ways", "ip", "-o", "-4", "route", "show", "table", "all", "type", "unicast");
-told("ways6", "ip", "-o", "-6", "route", "show", "table", "all", "type", "unicast");
+# One process lists both families; only IPv6 routes have a preference.
+my ($routes, $unrouted) = output("ip", "-o", "route", "show", "table", "all", "type", "unicast");
+section("ways", join("", grep { !/ pref / } split /^/, $routes), $unrouted);
+section("ways6", join("", grep { / pref / } split /^/, $routes), $unrouted);
 
 my $left = 800_000;
 sub bounded {
@@ -65,11 +83,13 @@ my ($links, $status) = links();
 bounded("links", $links, $status);
 bounded("vlans", output("bridge", "-j", "-compressvlans", "vlan", "show")) if $links =~ /^bridge \S+ 1$/m;
 
-my (%named, %found);
+my (%named, %found, %uses);
 sub notice {
     my ($rules) = @_;
-    # A rule for marked packets belongs to a VPN such as Tailscale.
-    $found{nat} = 1 if $rules =~ /^-A (?!.* -m mark ).*-j (?:MASQUERADE|SNAT)\b|"(?:masquerade|snat)": /m;
+    # A rule for marked packets belongs to a VPN such as Tailscale, and one for loopback addresses to a container's resolver.
+    $found{nat} = 1 if $rules =~ /^-A (?!.* -m mark |\S+ -s 127\.).*-j (?:MASQUERADE|SNAT)\b|"(?:masquerade|snat)": /m;
+    $uses{nat} = 1 if $rules =~ /-j (?:MASQUERADE|[SD]NAT|NETMAP)\b|"(?:masquerade|[sd]nat)": /;
+    $uses{tproxy} = 1 if $rules =~ /-j TPROXY |"tproxy": /;
     $found{zone} = 1 if $rules =~ /^-A \S+ .*-i fwbr\+ .*-j CT .*--zone|"fwbr\*"(?:(?!"rule").)*"key": "zone"/m;
 }
 sub rules {
@@ -85,19 +105,23 @@ sub rules {
     bounded($name, $reached);
 }
 sub reached {
-    my ($table, %rules, %leads, %policies, @tables) = ("filter");
+    my ($table, $said, %rules, %leads, %policies, %partial, @tables) = ("filter", "");
     for (split /\n/, $_[0]) {
         if (/^-A (\S+)/) {
             my $chain = $1;
             push @{$rules{$table}{$chain}}, $_;
+            # The guests' chains are behind rules for bridged packets.
+            next if /(?<!!) --physdev-is-bridged /;
             $leads{$table}{$chain}{$1} = 1 while / -[jg] (\S+)/g;
         } elsif (/^:(\S+) (\S+)/) { $policies{$table}{$1} = $2 }
         elsif (/^\*(\S+)/) { push @tables, $table = $1 }
+        elsif (/^# Table `(\S+)' /) { $partial{$1} = 1 }
+        elsif (!/^(?:#|COMMIT$|$)/) { $said .= "$_\n" }
     }
-    my $said = "";
-    for my $name (@tables) {
+    # A table that iptables cannot list completely is read from nft.
+    for my $name (grep { !$partial{$_} } @tables) {
         my (%met, @chains);
-        my @next = grep { $policies{$name}{$_} } qw(PREROUTING INPUT);
+        my @next = grep { $policies{$name}{$_} } qw(PREROUTING INPUT FORWARD POSTROUTING);
         while (defined(my $chain = shift @next)) {
             next if $met{$chain}++;
             push @chains, $chain;
@@ -111,27 +135,100 @@ for (["ip", "iptables"], ["ip6", "ip6tables"]) {
     my ($family, $tool) = @$_;
     rules($tool, installed("$tool-legacy-save") ? "$tool-legacy-save" : "$tool-save") if slurp("/proc/net/${family}_tables_names");
 }
-if (-d "/sys/module/nf_tables" && installed("nft")) {
+# The share of the address space that an address, a network or a range covers, at most.
+sub share {
+    my ($member) = @_;
+    return 2**-$1 if $member =~ m{/(\d+)};
+    my ($from, $to) = map { unpack "N", pack "C4", split /\./ } $member =~ /^([\d.]+)-([\d.]+)$/;
+    return defined $to ? ($to - $from + 1) / 2**32 : $member =~ /-/ ? 1 : $member =~ /:/ ? 2**-128 : 2**-32;
+}
+# Which of the caller's and the node's addresses a command finds in a set; nothing if it fails for another reason.
+sub members {
+    my ($ipv6, $missing, $command) = @_;
+    my @members;
+    for my $address (grep { /:/ xor !$ipv6 } $caller, own_addresses()) {
+        my ($text, $status) = output($command->($address));
+        return if $status && $text !~ $missing;
+        push @members, $address unless $status;
+    }
+    return \@members;
+}
+# A large nftables set of addresses without its elements.
+sub summary {
+    my ($set) = @_;
+    my ($head, $family, $name, $table, $version, $elements) =
+        $set =~ /^(\{"set": \{"family": "(\w+)", "name": "([^"]+)", "table": "([^"]+)", "type": "ipv([46])_addr".*?)"elem": \[(.*)/s or return;
+    my $lookup = sub { ("nft", "get", "element", $family, $table, $name, "{ $_[0] }") };
+    my $members = defined $caller && "$table$name" =~ m{^[\w./-]+\z} && members($version == 6, qr/No such file/, $lookup);
+    return $head . '"elem": [' . join(",", map { qq("$_") } @$members) . "]}}" if $members;
+    $elements =~ s/", "len": (\d+)/\/$1"/g;
+    $elements =~ s/"range": \["([^"]+)", "/"$1-/g;
+    my $share = 0;
+    $share += share($1) while $elements =~ m{"([0-9a-f]*[.:][0-9a-f.:/-]*)"}g;
+    return qq($head"share": $share}});
+}
+# The JSON lacks two things that the debug listing has: the family test before a TCP reset, and in nft 1.0.6 a table's flags.
+sub completed {
+    my @objects = @_;
+    return @objects unless grep { /^\{"table".*"flags"|^\{"rule": \{"family": "inet", "table": "(?!proxmox-firewall").*"tcp reset"/ } @objects;
+    my ($listing, $status) = output("nft", "--debug=netlink", "-t", "list", "ruleset");
+    return @objects if $status;
+    my (%flags, %family);
+    $flags{$1} = $2 while $listing =~ /^table (\S+ \S+) \{.*\n(?:\tcomment .*\n)?\tflags (\S+)/mg;
+    for (split /\n\n/, $listing) {
+        $family{"$1 $2"} = $3 eq "2" ? "ipv4" : "ipv6"
+            if /^inet (\S+) \S+ (\d+).*nfproto => reg 1 \]\s+\[ cmp eq reg 1 0x0*([2a])0* \]\s+\[ reject type 1 /ms;
+    }
+    for (@objects) {
+        my $flags = /^\{"table": \{"family": "(\w+)", "name": "([^"]+)"/ && $flags{"$1 $2"};
+        s/"flags": (?:\[.*?\]|"(?:[^"\\]|\\.)*"|\w+)/'"flags": ["' . $flags =~ s{,}{", "}gr . '"]'/e if $flags;
+        my $only = /^\{"rule": \{"family": "inet", "table": "([^"]+)".*?"handle": (\d+)/ && $family{"$1 $2"};
+        s/"expr": \[\K/{"match": {"op": "==", "left": {"meta": {"key": "nfproto"}}, "right": "$only"}}, / if $only;
+    }
+    return @objects;
+}
+# A kernel with nf_tables built in has no entry in /sys/module, and no module that a query could load.
+my $loaded = -d "/sys/module/nf_tables";
+my ($release) = (slurp("/proc/sys/kernel/osrelease") // "") =~ /^(\S*)/;
+my $nftables = $loaded || (-d "/proc/net/netfilter" && !grep { -e "/lib/modules/$release/kernel/net/netfilter/nf_tables.ko$_" } "", qw(.xz .zst .gz));
+if ($nftables && installed("nft")) {
     my ($text, $status) = output("nft", "-j", "list", "ruleset");
+    my @objects;
     notice($text);
     if (!$status && $text =~ s/^\{"nftables": \[//) {
-        # Bridges are for guests. Of a very large set it is not told who is in it.
+        # Bridge tables filter for guests. Only their marks can open a port of the node.
         $text =~ s/\]\}\s*$//;
-        my @objects = map { s/,\s*$//r } split /(?=\{"[a-z ]+": \{"family": ")/, $text;
-        $text = '{"nftables": [' . join(",", grep { !/^\{"[a-z ]+": \{"family": "(?:bridge|arp)"/ && !(/^\{"set"/ && length > 300_000) } @objects) . "]}";
+        @objects = grep { !/^\{"[a-z ]+": \{"family": "(?:bridge|arp)"/ || /"mangle": \{"key": \{"meta": \{"key": "mark"/ }
+            map { s/,\s*$//r } split /(?=\{"(?![sd]nat"|tproxy"|ct")[a-z ]+": \{"family": ")/, $text;
+        $text = '{"nftables": [' . join(",", completed(map { /^\{"set"/ && length > 300_000 ? summary($_) : $_ } @objects)) . "]}";
     }
-    bounded("nft", $text, $status);
-    # What iptables made there, it alone can tell.
-    if ($text =~ /"xt"/) { rules("$_-nft", "$_-nft-save") for "iptables", "ip6tables" }
+    bounded("nft", $text, $status) if $loaded || !$status || $text !~ /not supported|Invalid argument/;
+    # Only iptables can list its own extensions. The chains of a container's resolver see loopback traffic only.
+    my %extended = map { /^\{"rule": \{"family": "ip(6?)"(?!.*"chain": "DOCKER_(?:OUTPUT|POSTROUTING)").*"xt"/ ? ("ip$1tables" => 1) : () } @objects;
+    rules("$_-nft", "$_-nft-save") for sort keys %extended;
+} elsif ($nftables) {
+    rules("$_-nft", "$_-nft-save") for grep { installed("$_-nft-save") } "iptables", "ip6tables";
 }
-# The sets that these rules name, and the sets that those are made of. Of a very large one only its name is told.
+if ($uses{nat} && opendir(my $all, "/proc/sys/net/ipv4/conf")) {
+    my $said = (slurp("/proc/sys/net/ipv6/conf/all/forwarding") // "") =~ /^[1-9]/ ? "forwarding6 all\n" : "";
+    for my $link (sort grep { !/^(?:\.|fw(?:br|ln|pr)\d)/ } readdir $all) {
+        $said .= "$_ $link\n" for grep { (slurp("/proc/sys/net/ipv4/conf/$link/$_") // "") =~ /^[1-9]/ } qw(forwarding route_localnet);
+    }
+    bounded("switches", $said);
+}
+if ($uses{tproxy}) {
+    my ($text, $status) = output("ss", "-H", "-O", "-ltun", "--inet-sockopt");
+    bounded("transparent", join("", grep { /\btransparent\b/ } split /^/, $text), $status);
+}
+# The sets that these rules name, and the sets that those consist of. Of a very large set, only its size is printed.
 if (%named && installed("ipset")) {
-    my (%kind, %members);
+    my (%kind, %members, %share);
     open(my $all, "-|", "ipset", "save") or give_up("no process: $!");
     while (<$all>) {
-        my ($verb, $name) = split ' ';
-        if ($verb eq "create") { $kind{$name} = $_ }
-        elsif (@{$members{$name} //= []} <= 20_000) { push @{$members{$name}}, $_ }
+        my ($verb, $name, $member) = split ' ';
+        if ($verb eq "create") { $kind{$name} = $_; next }
+        push @{$members{$name}}, $_ if @{$members{$name} //= []} <= 20_000;
+        $share{$name} += share($member) if $named{$name};
     }
     my ($said, %told) = "";
     my @next = sort keys %named;
@@ -139,7 +236,11 @@ if (%named && installed("ipset")) {
         next if $told{$name}++ || !$kind{$name};
         my @has = @{$members{$name} // []};
         $said .= $kind{$name};
-        if (@has > 20_000 || length(join "", @has) > $left - length $said) { $said .= "large $name\n"; next }
+        if (@has > 20_000 || length(join "", @has) > $left - length $said) {
+            my $members = defined $caller && members(scalar($kind{$name} =~ / inet6 /), qr/ is NOT in set /, sub { ("ipset", "test", $name, $_[0]) });
+            $said .= $members ? join("", map { "add $name $_\n" } @$members) : "large $name " . ($share{$name} // 1) . "\n";
+            next;
+        }
         $said .= join "", @has;
         push @next, map { (split ' ')[2] } @has if $kind{$name} =~ / list:set /;
     }

@@ -6,15 +6,18 @@ import holdfast.netfilter.KernelRules;
 import holdfast.netfilter.ListeningSocket;
 import holdfast.netfilter.PacketFilter;
 import holdfast.netfilter.Transport;
+import holdfast.probe.Probe;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.run.NodeReader;
 import holdfast.run.Progress;
 import holdfast.session.Sessions;
 import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Asks nodes side by side whether an address can open a connection to them. */
 public final class FirewallPoll {
@@ -23,7 +26,11 @@ public final class FirewallPoll {
      * @param caller who wants to get in
      * @param port where
      */
-    public record Question(InetAddress caller, Transport transport, int port) {}
+    public record Question(InetAddress caller, Transport transport, int port) {
+        boolean isIpv6() {
+            return caller.getAddress().length == 16;
+        }
+    }
 
     /** What comes of it. */
     public enum Decision {
@@ -49,8 +56,6 @@ public final class FirewallPoll {
      */
     public record Answered(String node, Decision decision, String because, Optional<String> rule) {}
 
-    private static final Pattern LED = Pattern.compile("DNAT|REDIRECT|dnat|redirect");
-
     private final NodeReader reader;
 
     /**
@@ -63,77 +68,114 @@ public final class FirewallPoll {
 
     /** An answer for each node, in their order. */
     public List<Answered> ask(List<Assignment> nodes, Question question) throws InterruptedException {
-        List<ProbeCommand> commands = KernelRules.PROBE.commands().toList();
+        List<Reading<PacketFilter>> filters = read(nodes, KernelRules.PROBE);
+        List<Answered> answers = new ArrayList<>();
+        List<Integer> again = new ArrayList<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            answers.add(answer(nodes.get(i), filters.get(i), question));
+            if (answers.getLast().decision() == Decision.CANNOT_TELL
+                    && filters.get(i) instanceof Reading.Known<PacketFilter>(var filter)
+                    && filter.largeSetShare(question.isIpv6()) > 0) {
+                again.add(i);
+            }
+        }
+        if (!again.isEmpty()) {
+            // These nodes look the address up in the sets that are too large to transfer.
+            List<Reading<PacketFilter>> exact =
+                    read(again.stream().map(nodes::get).toList(), KernelRules.probeFor(question.caller()));
+            for (int i = 0; i < again.size(); i++) {
+                answers.set(again.get(i), answer(nodes.get(again.get(i)), exact.get(i), question));
+            }
+        }
+        return List.copyOf(answers);
+    }
+
+    private List<Reading<PacketFilter>> read(List<Assignment> nodes, Probe<KernelRules> probe)
+            throws InterruptedException {
+        List<ProbeCommand> commands = probe.commands().toList();
         return reader.readAll(nodes, node -> commands).stream()
-                .map(node -> {
-                    String name = node.assignment().target().name();
-                    return switch (node.answers()
-                            .then(answers -> KernelRules.PROBE.read(answers.readings()))
-                            .then(KernelRules::understood)) {
-                        case Reading.Unknown<PacketFilter>(var why) ->
-                            new Answered(name, Decision.CANNOT_TELL, why, Optional.empty());
-                        case Reading.Known<PacketFilter>(var filter) -> answer(name, filter, question);
-                    };
-                })
+                .map(node -> node.answers()
+                        .then(answers -> probe.read(answers.readings()))
+                        .then(KernelRules::understood))
                 .toList();
     }
 
-    /** Of several sockets on one port, such as one for each address, the one that lets him in counts. */
-    static Answered answer(String node, PacketFilter filter, Question question) {
+    private static Answered answer(Assignment node, Reading<PacketFilter> reading, Question question) {
+        String name = node.target().name();
+        return switch (reading) {
+            case Reading.Unknown<PacketFilter>(var why) ->
+                new Answered(name, Decision.CANNOT_TELL, why, Optional.empty());
+            case Reading.Known<PacketFilter>(var filter) -> answer(name, filter, question);
+        };
+    }
+
+    /** A port may lead to several sockets or to another host. The most open result counts. */
+    public static Answered answer(String node, PacketFilter filter, Question question) {
         InetAddress caller = question.caller();
-        boolean ipv6 = caller.getAddress().length == 16;
         String port = question.transport().word() + " " + question.port();
-        Optional<Answered> closed = Optional.empty();
-        Optional<Answered> doubtful = Optional.empty();
-        for (ListeningSocket socket : filter.sockets()) {
-            if (socket.port() != question.port() || socket.transport() != question.transport()) {
-                continue;
-            }
-            Optional<Answer> found = filter.callers(socket, ipv6);
-            if (found.isEmpty()) {
-                continue;
-            }
-            Answer answer = found.get();
-            String service = port + (socket.program().isEmpty() ? "" : " (" + socket.program() + ")");
-            if (answer.in().contains(caller)) {
-                return new Answered(
-                        node,
-                        Decision.YES,
-                        caller.getHostAddress() + " reaches " + service,
-                        Optional.of(answer.rule(caller).orElse("no rule at all: nothing stands in the way")));
-            }
-            if (answer.doubt().contains(caller)) {
-                doubtful = Optional.of(new Answered(
-                        node,
-                        Decision.CANNOT_TELL,
-                        "whether %s reaches %s depends on a rule that is not understood"
-                                .formatted(caller.getHostAddress(), service),
-                        answer.cause(caller)));
-            } else {
-                closed = Optional.of(new Answered(
+        Answer forwarded = filter.forwarded(question.transport(), question.port(), question.isIpv6());
+        List<Answered> answers = new ArrayList<>();
+        filter.allSockets().stream()
+                .filter(socket -> socket.transport() == question.transport())
+                .sorted(Comparator.comparing(socket -> socket.port() != question.port()))
+                .forEach(socket -> filter.callersOfPort(socket, question.isIpv6(), question.port())
+                        .flatMap(answer -> atSocket(node, socket, answer, question))
+                        .ifPresent(answers::add));
+        if (forwarded.possible().contains(caller)) {
+            answers.add(new Answered(
+                    node,
+                    Decision.CANNOT_TELL,
+                    "%s %s forwarded to another host, which was not examined"
+                            .formatted(port, forwarded.in().contains(caller) ? "is" : "may be"),
+                    forwarded.translation(caller)));
+        }
+        filter.unrecognized().stream()
+                .limit(1)
+                .forEach(line -> answers.add(
+                        new Answered(node, Decision.CANNOT_TELL, "unrecognized input: " + line, Optional.empty())));
+        return Stream.of(Decision.YES, Decision.CANNOT_TELL, Decision.NO)
+                .flatMap(decision -> answers.stream().filter(answer -> answer.decision() == decision))
+                .findFirst()
+                .orElseGet(() -> forwarded.translation(caller).isPresent()
+                        ? new Answered(
+                                node,
+                                Decision.NO,
+                                "%s is translated, and the connection does not reach a service".formatted(port),
+                                forwarded.rule(caller))
+                        : new Answered(
+                                node, Decision.NO, "nothing waits on %s there".formatted(port), Optional.empty()));
+    }
+
+    /** Empty if the port has nothing to do with this socket. */
+    private static Optional<Answered> atSocket(String node, ListeningSocket socket, Answer answer, Question question) {
+        InetAddress caller = question.caller();
+        String address = caller.getHostAddress();
+        boolean direct = socket.port() == question.port();
+        String service = socket.transport().word() + " " + socket.port()
+                + (socket.program().isEmpty() ? "" : " (" + socket.program() + ")")
+                + (direct ? "" : " through port " + question.port());
+        if (answer.in().contains(caller)) {
+            Optional<String> rule = direct ? answer.rule(caller) : answer.translation(caller);
+            return Optional.of(new Answered(
+                    node,
+                    Decision.YES,
+                    address + " reaches " + service,
+                    Optional.of(rule.orElse("no rule at all: nothing stands in the way"))));
+        }
+        if (answer.doubt().contains(caller)) {
+            return Optional.of(new Answered(
+                    node,
+                    Decision.CANNOT_TELL,
+                    "whether %s reaches %s depends on a rule that is not understood".formatted(address, service),
+                    answer.cause(caller)));
+        }
+        boolean arrives = direct ? !socket.isLocal() : answer.isDroppedAfterTranslation(caller);
+        return Optional.of(new Answered(
                         node,
                         Decision.NO,
-                        caller.getHostAddress() + " does not reach " + service,
-                        Optional.of(
-                                answer.rule(caller).orElse("its routes: answers to it would not leave this node"))));
-            }
-        }
-        if (closed.isEmpty() && doubtful.isEmpty()) {
-            // A port of another machine, or another one of this: the rules lead there before anybody looks for a
-            // socket.
-            doubtful = filter.callers(ListeningSocket.anywhere(question.transport(), question.port()), ipv6)
-                    .flatMap(answer -> answer.cause(caller))
-                    .filter(rule -> LED.matcher(rule).find())
-                    .map(rule -> new Answered(
-                            node,
-                            Decision.CANNOT_TELL,
-                            "nothing waits on %s there, but a rule leads callers elsewhere".formatted(port),
-                            Optional.of(rule)));
-        }
-        Optional<Answered> refused = closed;
-        return doubtful.or(() -> refused)
-                .orElseGet(() ->
-                        new Answered(node, Decision.NO, "nothing waits on %s there".formatted(port), Optional.empty()));
+                        address + " does not reach " + service,
+                        Optional.of(answer.rule(caller).orElse("its routes: answers to it would not leave this node"))))
+                .filter(no -> arrives);
     }
 
     /** The answer for all of them: a no wherever there is one. */

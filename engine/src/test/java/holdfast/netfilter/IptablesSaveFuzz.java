@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import holdfast.testkit.Fuzzing;
 import holdfast.text.Cidr;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Any list of {@code iptables-save} and {@code ipset save} has an answer for each connection, or none at all. */
 public final class IptablesSaveFuzz {
@@ -26,8 +25,7 @@ public final class IptablesSaveFuzz {
     static void ask(Ruleset rules) {
         String node = rules.ipv6() ? "2001:db8::1" : "192.0.2.1";
         // Chains in circles take their time, and are given up.
-        Answer answer =
-                rules.ask(new Connection(Cidr.address(node).orElseThrow(), 8006, "vmbr0"), new AtomicInteger(10_000));
+        Answer answer = Rulesets.ask(rules, new Connection(Cidr.address(node).orElseThrow(), 8006, "vmbr0"), 10_000);
         require(answer.in().and(answer.doubt()).isEmpty(), "nobody is both let in and in doubt");
     }
 }

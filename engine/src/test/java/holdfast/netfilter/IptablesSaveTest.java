@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.text.Cidr;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lists that no kernel prints, since a node may print anything: they are read, and what they leave open is in doubt. */
 final class IptablesSaveTest {
 
     private static Answer ask(String rules) {
-        return IptablesSave.parse("*filter\n:INPUT DROP [0:0]\n" + rules, false, Transport.TCP, IpSets.NONE)
-                .ask(new Connection(Cidr.address("192.0.2.1").orElseThrow(), 22, "vmbr0"));
+        return Rulesets.ask(
+                IptablesSave.parse("*filter\n:INPUT DROP [0:0]\n" + rules, false, Transport.TCP, IpSets.NONE),
+                new Connection(Cidr.address("192.0.2.1").orElseThrow(), 22, "vmbr0"),
+                1000);
     }
 
     @Test
@@ -18,6 +22,22 @@ final class IptablesSaveTest {
         for (String rule : new String[] {"-A INPUT -j\n", "-A INPUT -g\n", "-A INPUT -j GONE\n"}) {
             assertThat(ask(rule).doubt()).isEqualTo(AddressSet.all(false));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-p zzqx -j DROP",
+                "-m zzqx --dport 22 -j DROP",
+                "-p tcp -m tcp --dport 22 --zzqx -j DROP",
+                "-p tcp -m tcp ! --tcp-flags SYN,ZZQX ACK -j DROP",
+                "-m conntrack ! --ctstate ZZQX -j DROP",
+                "-m addrtype ! --dst-type ZZQX -j DROP",
+                "-j DROP --zzqx",
+                "-j ZZQX"
+            })
+    void unrecognizedRuleDoesNotBlock(String rule) {
+        assertThat(ask("-A INPUT " + rule + "\n-A INPUT -j ACCEPT\n").doubt()).isEqualTo(AddressSet.all(false));
     }
 
     @Test

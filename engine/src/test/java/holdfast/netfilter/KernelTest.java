@@ -68,7 +68,8 @@ final class KernelTest {
         }
         List<Boolean> got = hosts.call(from, to, ports);
         for (int i = 0; i < CALLS; i++) {
-            Answer answer = rules.ask(new Connection(InetAddress.getByName(to), ports.get(i), TwoHosts.INTERFACE));
+            Answer answer = Rulesets.ask(
+                    rules, new Connection(InetAddress.getByName(to), ports.get(i), TwoHosts.INTERFACE), 100_000);
             InetAddress source = InetAddress.getByName(from.get(i));
             assertThat(answer.doubt().contains(source))
                     .as("all of it is understood: %s", text)

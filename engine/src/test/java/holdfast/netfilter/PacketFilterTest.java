@@ -2,8 +2,6 @@ package holdfast.netfilter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.probe.Reading;
-import holdfast.probe.Sections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +19,8 @@ final class PacketFilterTest {
         PacketFilter filter = filter(sockets.toString(), """
                 *filter
                 :INPUT DROP [0:0]
+                :A - [0:0]
+                :B - [0:0]
                 -A INPUT -j A
                 -A A -j B
                 -A A -j B
@@ -41,7 +41,7 @@ final class PacketFilterTest {
                 + section("ways6", "")
                 + section("sockets", sockets)
                 + section("iptables", rules);
-        return ((Reading.Known<PacketFilter>) PacketFilter.of(Sections.parse(text))).value();
+        return Scenario.filter(text);
     }
 
     private static String section(String name, String text) {

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * One end of real connections, started inside of a network namespace. {@code listen PORT…} says "ready" and takes
- * connections; {@code dial} reads lines with {@code FROM TO PORT} and, at an empty line, answers for each whether it got in.
+ * connections; {@code dial} reads lines with {@code FROM[#PORT] TO PORT} and, at an empty line, answers for each whether it got in.
  */
 public final class Peer {
 
@@ -64,7 +64,8 @@ public final class Peer {
         SocketChannel call = SocketChannel.open();
         try {
             call.configureBlocking(false);
-            call.bind(new InetSocketAddress(InetAddress.getByName(from), 0));
+            String[] source = (from + "#0").split("#");
+            call.bind(new InetSocketAddress(InetAddress.getByName(source[0]), Integer.parseInt(source[1])));
             call.connect(new InetSocketAddress(InetAddress.getByName(to), port));
         } catch (IOException e) {
             call.close();

@@ -25,6 +25,7 @@ final class TwoHosts implements AutoCloseable {
     private final String caller;
     private final Process listener;
     private final Process dialer;
+    private final List<Process> others = new ArrayList<>();
     private final Writer calls;
     private final BufferedReader answers;
 
@@ -103,6 +104,16 @@ final class TwoHosts implements AutoCloseable {
         return run("ip netns exec %s /bin/sh -e <<'END'\n%s\nEND\n".formatted(host, script));
     }
 
+    /** Starts another program where the listener is, and waits for its first line. */
+    void start(String... command) throws IOException {
+        List<String> words = new ArrayList<>(List.of("ip", "netns", "exec", host));
+        words.addAll(List.of(command));
+        others.add(new ProcessBuilder(words)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start());
+        others.getLast().inputReader(UTF_8).readLine();
+    }
+
     /** Which of these calls got in. */
     List<Boolean> call(List<String> from, String to, List<Integer> ports) throws IOException {
         for (int i = 0; i < from.size(); i++) {
@@ -115,6 +126,7 @@ final class TwoHosts implements AutoCloseable {
 
     @Override
     public void close() {
+        others.forEach(Process::destroyForcibly);
         for (Process peer : List.of(listener, dialer)) {
             peer.destroyForcibly();
         }

@@ -7,7 +7,6 @@ import holdfast.change.Edit;
 import holdfast.change.EditException;
 import holdfast.change.Remedy;
 import holdfast.check.Verdict;
-import holdfast.checks.firewall.Exposure.Door;
 import holdfast.checks.firewall.FirewallEdit.AddManagement;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallEdit.SwitchOff;
@@ -33,7 +32,7 @@ final class CloseDoors {
 
     private CloseDoors() {}
 
-    static Remedy remedy(Enabled.Facts facts, Policy policy, List<Door> doors) {
+    static Remedy remedy(Enabled.Facts facts, Policy policy, List<OpenPort> doors) {
         if (new Enabled().judge(facts, policy) instanceof Verdict.Fail fail) {
             return refused(
                     "nothing else would keep strangers out: " + fail.because(),
@@ -57,7 +56,7 @@ final class CloseDoors {
     }
 
     private static Remedy.Steps steps(
-            Enabled.Facts facts, Policy policy, List<Door> doors, Surroundings around, Membership membership)
+            Enabled.Facts facts, Policy policy, List<OpenPort> doors, Surroundings around, Membership membership)
             throws Refusal {
         FirewallFile cluster = facts.cluster().orElse(FirewallFile.empty(Kind.CLUSTER));
         FirewallFile host = facts.host().orElse(FirewallFile.empty(Kind.HOST));
@@ -65,11 +64,17 @@ final class CloseDoors {
                 new Callers(policy, around, membership, cluster, host, facts.usesNftables()).reach(facts.configured());
         List<Rule> inCluster = new ArrayList<>();
         List<Rule> inHost = new ArrayList<>();
-        for (int port :
-                new TreeSet<>(doors.stream().map(door -> door.socket().port()).toList())) {
-            boolean tcp = doors.stream()
-                    .anyMatch(door ->
-                            door.socket().port() == port && door.socket().transport() == Transport.TCP);
+        for (OpenPort door : doors) {
+            if (door.through().isPresent()) {
+                throw new Refusal(
+                        "a NAT rule leads port %d to this service, and holdfast does not edit NAT rules"
+                                .formatted(door.through().get()),
+                        "limit this rule to approved source addresses, or remove it: "
+                                + Clean.line(door.rule().orElse("see holdfast firewall can"), 200));
+            }
+        }
+        for (int port : new TreeSet<>(doors.stream().map(door -> door.port()).toList())) {
+            boolean tcp = doors.stream().anyMatch(door -> door.port() == port && door.transport() == Transport.TCP);
             if (!tcp || !before.managed(port)) {
                 throw new Refusal(
                         "the IP set 'management' does not open port %d: whom its rule is for only you can tell"
@@ -77,7 +82,7 @@ final class CloseDoors {
                         "limit the rule for that port to a -source within firewall.admin_networks, or add the port to firewall.public_ports");
             }
             List<Cidr> strangers = doors.stream()
-                    .filter(door -> door.socket().port() == port)
+                    .filter(door -> door.port() == port)
                     .flatMap(door -> door.largest().stream())
                     .toList();
             inHost.addAll(opening(host, port, strangers, before));

@@ -103,6 +103,13 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     && host().flatMap(file -> file.number("nftables")).orElse(0L) == 1;
         }
 
+        /** The chains of the back end that is in use. */
+        List<Reading<ProxmoxChains>> kernel() {
+            return usesNftables()
+                    ? List.of(nftables)
+                    : Stream.concat(Stream.of(ipv4), ipv6.stream()).toList();
+        }
+
         /** What cluster.fw says: 0, 1, or the beginning of a trial. */
         long enable() {
             return cluster().flatMap(file -> file.number("enable")).orElse(0L);
@@ -222,9 +229,19 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                         ? fail.remedy(EnableFirewall.remedy(facts, policy))
                         : verdict)
                 .or(() -> members(facts))
+                .or(() -> unrecognized(facts))
                 .orElseGet(() -> pass(
                         "on for the datacenter and this node, %s rules loaded, input policy %s",
                         facts.usesNftables() ? "nftables" : "iptables", facts.configured()));
+    }
+
+    private static Optional<Verdict> unrecognized(Facts facts) {
+        List<String> lines = facts.kernel().stream()
+                .flatMap(reading -> reading instanceof Reading.Known<ProxmoxChains>(var chains)
+                        ? chains.unrecognized().stream()
+                        : Stream.empty())
+                .toList();
+        return lines.isEmpty() ? Optional.empty() : Optional.of(Verdict.unrecognized(lines));
     }
 
     /** The kernel's own words are worth a pass only from a node that answered whole: /etc/pve hangs as a whole too. */
@@ -346,18 +363,16 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
     private static Optional<Verdict> inputPolicy(Facts facts, Policy policy, List<String> evidence) {
         InputPolicy inForce = facts.configured();
-        if (!facts.usesNftables()) {
-            for (Reading<ProxmoxChains> reading : Stream.concat(Stream.of(facts.ipv4()), facts.ipv6().stream())
-                    .toList()) {
-                if (!(reading instanceof Reading.Known<ProxmoxChains>(var kernel))
-                        || kernel.policy().isEmpty()) {
-                    return Optional.of(
-                            unknown(
-                                    "the last rule of PVEFW-HOST-IN is not understood: what happens to packets that no rule names is not known"));
-                }
-                if (kernel.policy().get() == InputPolicy.ACCEPT) {
-                    inForce = InputPolicy.ACCEPT;
-                }
+        for (Reading<ProxmoxChains> reading : facts.kernel()) {
+            Optional<InputPolicy> loaded =
+                    reading instanceof Reading.Known<ProxmoxChains>(var kernel) ? kernel.policy() : Optional.empty();
+            if (loaded.isEmpty()) {
+                return Optional.of(unknown(
+                        "the last rule of %s is not understood: what happens to packets that no rule names is not known",
+                        facts.usesNftables() ? "cluster-in" : "PVEFW-HOST-IN"));
+            }
+            if (loaded.get() == InputPolicy.ACCEPT) {
+                inForce = InputPolicy.ACCEPT;
             }
         }
         if (weaker(inForce, policy.firewall().inputPolicy())) {

@@ -9,33 +9,33 @@ import holdfast.check.Check;
 import holdfast.check.CheckInfo;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
-import holdfast.netfilter.AddressSet;
+import holdfast.checks.network.GuestAccess.Opening;
+import holdfast.checks.network.GuestAccess.Path;
 import holdfast.netfilter.Bridges;
 import holdfast.netfilter.KernelRules;
-import holdfast.netfilter.ListeningSocket;
+import holdfast.netfilter.MemberAccess;
 import holdfast.netfilter.PacketFilter;
-import holdfast.netfilter.Transport;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
-import holdfast.text.Cidr;
+import holdfast.proxmox.Membership;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
 import holdfast.text.Shell;
 import holdfast.text.VolatileText;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
-/** Whoever breaks into a guest stands before the node's own doors, unless another network or a rule lies between. */
+/** A compromised guest cannot connect to SSH, the API, corosync or storage services. */
 @CheckInfo(
-        title = "Guests are kept from the node's own services",
-        problem = "Guests can reach the node's own services",
+        title = "Running guests cannot reach management and storage services",
+        problem = "Guests can reach management or storage services",
         severity = Severity.MEDIUM,
         tags = {"network", "guests"},
         references = {
@@ -43,217 +43,160 @@ import java.util.TreeSet;
             "pve-common src/PVE/Network.pm, tap_plug()",
             "Linux net/bridge/br_vlan.c"
         })
-public final class GuestSeparation implements Check.OfNode<KernelRules> {
+public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts> {
 
-    /** NFS, iSCSI, SMB, Ceph's monitors, Gluster. */
-    private static final Set<Integer> STORAGE = Set.of(445, 2049, 3260, 3300, 6789, 24007);
+    /** How many items a message lists. */
+    static final int NAMED = 5;
 
-    private static final Set<String> PROGRAMS = Set.of("corosync", "glusterd", "pveproxy", "smbd", "sshd");
-
-    /** More than any company's own networks: then the rules keep out nobody in particular. */
-    private static final double MANY = 1 / 128.0;
-
-    private static final Optional<Cidr> INTERNET = Cidr.parse("0.0.0.0/0");
-    private static final Optional<Cidr> INTERNET_IPV6 = Cidr.parse("2000::/3");
-    /** Every interface has one of these. */
-    private static final AddressSet LINK =
-            AddressSet.of(true, Cidr.parse("fe80::/64").stream().toList());
-
-    private static final AddressSet NEIGHBOURS =
-            AddressSet.of(true, Cidr.parse("fe80::/10").stream().toList());
-
-    /**
-     * What guests can reach by one of the node's interfaces.
-     *
-     * @param neighbours whether only by the IPv6 address that every interface gives itself
-     */
-    private record Door(String link, SortedSet<Integer> guests, List<String> services, boolean neighbours) {}
+    record Facts(KernelRules rules, Reading<Membership> membership) {}
 
     @Override
-    public Probe<KernelRules> probe(Policy policy) {
-        return KernelRules.PROBE;
+    public Probe<Facts> probe(Policy policy) {
+        return Probe.both(KernelRules.PROBE, Probe.attempt(Membership.PROBE), Facts::new);
     }
 
     @Override
-    public Verdict judge(KernelRules rules, Policy policy) {
-        return switch (rules.bridges()) {
-            case Reading.Unknown<Bridges>(var why) -> unknown("where guests are plugged in could not be read: %s", why);
+    public Verdict judge(Facts facts, Policy policy) {
+        return switch (facts.rules().bridges()) {
+            case Reading.Unknown<Bridges>(var why) -> unknown("the guests' network devices could not be read: %s", why);
             case Reading.Known<Bridges>(var bridges)
             when bridges.nics().isEmpty() -> notApplicable("no guest with a network runs here");
             case Reading.Known<Bridges>(var bridges) ->
-                switch (rules.understood()) {
+                switch (facts.rules().understood()) {
                     case Reading.Unknown<PacketFilter>(var why) ->
                         unknown("the kernel's rules could not be read: %s", why);
                     case Reading.Known<PacketFilter>(var filter) ->
-                        judge(bridges, filter, policy.firewall().publicPorts());
+                        switch (facts.membership().then(membership -> MemberAccess.of(filter, membership))) {
+                            case Reading.Known<MemberAccess>(var members) -> judge(bridges, members, policy);
+                            case Reading.Unknown<MemberAccess>(var why) ->
+                                judge(bridges, new MemberAccess(filter, List.of()), policy) instanceof Verdict.Fail fail
+                                        ? fail
+                                        : unknown("the cluster members could not be read: %s", why);
+                        };
                 };
         };
     }
 
-    private static Verdict judge(Bridges bridges, PacketFilter filter, List<Integer> publicPorts) {
+    private static Verdict judge(Bridges bridges, MemberAccess members, Policy policy) {
         SortedMap<String, SortedSet<Integer>> guests = new TreeMap<>();
-        List<String> lost = new ArrayList<>();
+        List<String> untraced = new ArrayList<>();
         for (Bridges.Nic nic : bridges.nics()) {
             switch (nic.reached()) {
-                case Reading.Unknown<SortedSet<String>>(var why) -> lost.add(why);
+                case Reading.Unknown<SortedSet<String>>(var why) -> untraced.add(why);
                 case Reading.Known<SortedSet<String>>(var links) ->
                     links.forEach(link -> guests.computeIfAbsent(link, unused -> new TreeSet<>())
                             .add(nic.guest()));
             }
         }
-        Doors doors = new Doors(filter, publicPorts);
-        guests.forEach(doors::lookFrom);
-        if (!lost.isEmpty() && doors.open.isEmpty()) {
-            // Wherever these guests come in: rules may keep them out everywhere.
-            Doors all = new Doors(filter, publicPorts);
-            filter.links().forEach(link -> all.lookFrom(link, new TreeSet<>()));
-            if (!all.open.isEmpty() || !all.doubts.isEmpty()) {
-                doors.doubts.addAll(lost);
-            }
-            doors.named.addAll(all.named);
+        PacketFilter filter = members.filter();
+        List<Integer> publicPorts = policy.firewall().publicPorts();
+        GuestAccess access = new GuestAccess(members, publicPorts, guests.keySet());
+        if (!access.openings().isEmpty()) {
+            return failure(bridges, access.openings(), guests);
         }
-        if (!doors.open.isEmpty()) {
-            return told(bridges, doors.open);
+        List<String> doubts = access.doubts();
+        if (doubts.isEmpty() && !untraced.isEmpty()) {
+            // Wherever these guests arrive, the rules may block them on every interface.
+            access = new GuestAccess(members, publicPorts, filter.links());
+            doubts = access.openings().isEmpty() && access.doubts().isEmpty() ? List.of() : untraced;
         }
-        if (!doors.doubts.isEmpty()) {
-            return unknown("whether guests can reach the node is not known: %s", doors.doubts.getFirst());
+        if (!doubts.isEmpty()) {
+            return unknown("whether guests can reach the node is not known: %s", doubts.getFirst());
         }
-        return doors.named.isEmpty()
-                ? pass("no guest that runs here can reach the node's services")
+        if (!filter.unrecognized().isEmpty()) {
+            return Verdict.unrecognized(filter.unrecognized());
+        }
+        return access.exceptions().isEmpty()
+                ? pass("no running guest can reach SSH, the API, corosync or storage services")
                 : pass(
-                        "rules keep guests from the node's services, but for those with an address in %s",
-                        Plural.list(List.copyOf(doors.named), NAMED));
+                        "rules block guests from SSH, the API, corosync and storage services, unless a guest takes an address in %s",
+                        Plural.list(access.exceptions(), NAMED));
     }
 
-    /** What the rules say to guests, interface by interface. */
-    private static final class Doors {
-        private final PacketFilter filter;
-        private final List<ListeningSocket> sockets;
-        private final List<Door> open = new ArrayList<>();
-        private final List<String> doubts = new ArrayList<>();
-
-        /** Networks that a rule lets in. */
-        private final SortedSet<String> named = new TreeSet<>();
-
-        Doors(PacketFilter filter, List<Integer> publicPorts) {
-            this.filter = filter;
-            this.sockets = filter.sockets().stream()
-                    .filter(socket -> matters(socket) && !publicPorts.contains(socket.port()))
-                    .toList();
-        }
-
-        void lookFrom(String link, SortedSet<Integer> guests) {
-            SortedMap<Integer, String> services = new TreeMap<>();
-            SortedMap<Integer, String> nearby = new TreeMap<>();
-            for (boolean ipv6 : List.of(false, true)) {
-                AddressSet behind = filter.behind(link, ipv6);
-                boolean neighbours = ipv6 && behind.minus(NEIGHBOURS).isEmpty();
-                for (ListeningSocket socket : sockets) {
-                    filter.callers(socket, ipv6, link).ifPresent(answer -> {
-                        if (isOpen(answer.in(), behind)) {
-                            (neighbours ? nearby : services).put(socket.port(), service(socket));
-                        } else if (ipv6
-                                && LINK.minus(answer.in()).isEmpty()
-                                && !behind.and(LINK).isEmpty()) {
-                            nearby.put(socket.port(), service(socket));
-                        } else if (isOpen(answer.in().or(answer.doubt()), behind)) {
-                            doubts.add("%s on %s depends on %s"
-                                    .formatted(
-                                            service(socket),
-                                            Clean.line(link, 20),
-                                            answer.cause(answer.doubt())
-                                                    .map(rule -> Clean.line(rule, 200))
-                                                    .orElse("what no list of rules tells")));
-                        } else {
-                            answer.in().and(behind).networks(NAMED).forEach(network -> named.add(network.shortest()));
-                        }
-                    });
-                }
+    private static Verdict failure(Bridges bridges, List<Opening> all, SortedMap<String, SortedSet<Integer>> guests) {
+        Path path =
+                all.stream().map(Opening::path).min(Comparator.naturalOrder()).orElseThrow();
+        List<Opening> worst =
+                all.stream().filter(opening -> opening.path() == path).toList();
+        String links = list(worst, opening -> Clean.line(opening.link(), 20));
+        String services = list(worst, Opening::service);
+        String details = list(worst, opening -> Clean.line(opening.detail(), 200));
+        Verdict.Fail fail = switch (path) {
+            case UNFILTERED -> fail("guests on %s can reach %s, and no rule stands between", links, services);
+            case NAT ->
+                fail(
+                        "guests on %s can reach other cluster members (%s): NAT gives them the address of this node (by %s)",
+                        links, services, details);
+            case SHARED_NETWORK ->
+                fail("guests on %s can reach %s: the firewall allows their network %s", links, services, details)
+                        .severity(Severity.LOW);
+            case LINK_LOCAL ->
+                fail("guests on %s can reach %s through the node's IPv6 link-local address", links, services)
+                        .severity(Severity.LOW);
+        };
+        List<String> evidence = new ArrayList<>();
+        guests.forEach((link, ids) -> {
+            List<Opening> here =
+                    all.stream().filter(opening -> opening.link().equals(link)).toList();
+            if (!here.isEmpty()) {
+                evidence.add("%s: %s, from %s"
+                        .formatted(
+                                Clean.line(link, 20),
+                                list(here, Opening::service),
+                                VolatileText.text("guests "
+                                        + Plural.list(
+                                                ids.stream()
+                                                        .map(String::valueOf)
+                                                        .toList(),
+                                                NAMED))));
             }
-            if (!services.isEmpty() || !nearby.isEmpty()) {
-                open.add(new Door(
-                        link,
-                        guests,
-                        List.copyOf((services.isEmpty() ? nearby : services).values()),
-                        services.isEmpty()));
-            }
-        }
-    }
-
-    /** A guest takes any address that the node answers there. Rules that name who may come in were made by somebody. */
-    private static boolean isOpen(AddressSet in, AddressSet behind) {
-        return !in.and(behind).isEmpty()
-                && (in.isIpv6() ? INTERNET_IPV6 : INTERNET)
-                        .filter(internet -> in.share(internet) > MANY)
-                        .isPresent();
-    }
-
-    private static boolean matters(ListeningSocket socket) {
-        return socket.port() == 22
-                || socket.port() == 8006
-                || PROGRAMS.contains(socket.program())
-                || socket.program().startsWith("ceph-")
-                || (socket.transport() == Transport.TCP && STORAGE.contains(socket.port()));
-    }
-
-    private static String service(ListeningSocket socket) {
-        return socket.program().isEmpty()
-                ? Integer.toString(socket.port())
-                : "%d (%s)".formatted(socket.port(), Clean.line(socket.program(), 20));
-    }
-
-    // ------------------------------------------------------------------ words
-
-    private static final int NAMED = 5;
-
-    private static Verdict told(Bridges bridges, List<Door> doors) {
-        List<Door> wide = doors.stream().filter(door -> !door.neighbours()).toList();
-        List<Door> worst = wide.isEmpty() ? doors : wide;
-        String services = Plural.list(
-                worst.stream()
-                        .flatMap(door -> door.services().stream())
-                        .distinct()
-                        .toList(),
-                NAMED);
-        String links = Plural.list(
-                worst.stream().map(door -> Clean.line(door.link(), 20)).toList(), NAMED);
-        Verdict.Fail fail = (wide.isEmpty()
-                        ? fail(
-                                "guests on %s can reach %s by the IPv6 address that the node gives itself there, and no rule stands between",
-                                links, services)
-                        : fail("guests on %s can reach %s, and no rule stands between", links, services))
-                .expected("a rule or another network between guests and the node")
+        });
+        return fail.expected("a rule or another network between guests and the node")
                 .actual("%s on %s".formatted(services, links))
-                .evidence(doors.stream()
-                        .map(door -> "%s: %s, from %s"
-                                .formatted(
-                                        Clean.line(door.link(), 20),
-                                        Plural.list(door.services(), NAMED),
-                                        VolatileText.text("guests "
-                                                + Plural.list(
-                                                        door.guests().stream()
-                                                                .map(String::valueOf)
-                                                                .toList(),
-                                                        NAMED))))
-                        .toList())
-                .advice(advice(bridges, worst, wide.isEmpty()).toArray(String[]::new));
-        return wide.isEmpty() ? fail.severity(Severity.LOW) : fail;
+                .evidence(evidence)
+                .advice(advice(bridges, path, worst).toArray(String[]::new));
     }
 
-    private static List<String> advice(Bridges bridges, List<Door> doors, boolean nearby) {
+    private static String list(List<Opening> openings, Function<Opening, String> part) {
+        return Plural.list(openings.stream().map(part).distinct().toList(), NAMED);
+    }
+
+    private static List<String> advice(Bridges bridges, Path path, List<Opening> openings) {
+        List<String> links = openings.stream()
+                .map(opening -> Clean.line(opening.link(), 20))
+                .distinct()
+                .limit(NAMED)
+                .toList();
         List<String> advice = new ArrayList<>();
-        advice.add("switch the firewall on, or close what it leaves open: see firewall.enabled and firewall.exposure");
-        if (nearby) {
-            for (Door door : doors.stream().limit(NAMED).toList()) {
-                // sysctl has a slash where an interface's name has a dot.
-                String link = Clean.line(door.link(), 20).replace('.', '/');
-                advice.add("or take that address away, and write the same into a file of /etc/sysctl.d: sysctl -w %s"
-                        .formatted(Shell.word("net.ipv6.conf.%s.disable_ipv6=1".formatted(link))));
+        switch (path) {
+            case UNFILTERED, SHARED_NETWORK -> {
+                advice.add("move the guests to a VLAN or bridge in which the node has no address");
+                if (path == Path.UNFILTERED) {
+                    advice.add(
+                            "or enable the firewall and close what it leaves open: see firewall.enabled and firewall.exposure");
+                }
+                advice.add(
+                        "%s, list the members and administrators one by one in the IP set 'management', remove rules for the whole network, and then set the alias local_network in cluster.fw to one member's address"
+                                .formatted(
+                                        path == Path.UNFILTERED
+                                                ? "if the guests share the node's network"
+                                                : "or, to keep the network"));
             }
-        } else {
-            advice.add("or put the guests into a VLAN or on a bridge in which the node has no address");
+            case NAT ->
+                links.forEach(link -> advice.add(
+                        "drop forwarded connections to each member, and repeat this in a post-up line of /etc/network/interfaces: iptables -I FORWARD -i %s -d MEMBER_ADDRESS -m conntrack --ctstate NEW -j DROP"
+                                .formatted(Shell.word(link))));
+            case LINK_LOCAL -> {
+                advice.add(
+                        "enable the firewall and close what it leaves open: see firewall.enabled and firewall.exposure");
+                // sysctl has a slash where an interface's name has a dot.
+                links.forEach(link ->
+                        advice.add("or remove that address, and add the same setting to /etc/sysctl.d: sysctl -w %s"
+                                .formatted(Shell.word(
+                                        "net.ipv6.conf.%s.disable_ipv6=1".formatted(link.replace('.', '/'))))));
+            }
         }
-        if (doors.stream().anyMatch(door -> bridges.isVlan(door.link()))) {
+        if (openings.stream().anyMatch(opening -> bridges.isVlan(opening.link()))) {
             advice.add(
                     "give each network device of a guest a VLAN tag: without one it may use all VLANs of its bridge");
         }

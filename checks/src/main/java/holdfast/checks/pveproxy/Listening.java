@@ -180,7 +180,6 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
 
     private static Verdict answer(ApiEndpoint endpoint, int port, List<String> evidence) {
         if (endpoint.status().isPresent()) {
-            // Anything from 200 to 499 is an answer of its own.
             String status = endpoint.status().get();
             if (status.startsWith("5")) {
                 return fail("the API answers with %s: pmxcfs or pvedaemon does not serve it", status)
@@ -189,7 +188,9 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                         .evidence(evidence)
                         .remedy(UNCLEAR);
             }
-            return pass("pveproxy answers on port %d over TLS (%s)", port, status);
+            return status.startsWith("200") || status.startsWith("401")
+                    ? pass("pveproxy answers on port %d over TLS (%s)", port, status)
+                    : Verdict.unrecognized(List.of("GET /api2/json/access/domains: " + status));
         }
         boolean restricted = endpoint.settings().stream()
                 .anyMatch(line -> line.contains("DENY_FROM=") || line.matches(".*POLICY=\"?'?deny.*"));

@@ -19,7 +19,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,7 +80,22 @@ final class EnabledTest {
     }
 
     private static String table(String tool, String rules) {
-        return section(tool, "*filter\n" + rules);
+        return section(
+                tool,
+                chains(rules, "(?:^|\n)-A (\\S+)| -[jg] (PVEFW-\\S+|GROUP-\\S+)")
+                                .map(chain -> ":%s %s\n"
+                                        .formatted(chain, chain.matches("INPUT|FORWARD|OUTPUT") ? "ACCEPT" : "-"))
+                                .collect(Collectors.joining("", "*filter\n", ""))
+                        + rules);
+    }
+
+    /** The names that the groups of a pattern find. */
+    private static Stream<String> chains(String text, String pattern) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1) == null ? match.group(2) : match.group(1))
+                .distinct();
     }
 
     private CheckBench node() {
@@ -332,13 +349,35 @@ final class EnabledTest {
         node().cannotTell("the IPv6 rules could not be read");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"-p tcp -m tcp --sport 443 -j RETURN", "-p tcp -m tcp --dport 1:65535 -j RETURN"})
+    void ruleThatLeavesEveryPortOpenFails(String rule) {
+        ipv4 = table("iptables", "-A PVEFW-HOST-IN " + rule + "\n" + RULES);
+        node().fails("lets everybody in to every port");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-A INPUT -m time --timestart 00:00:00 -j ACCEPT",
+                "-A INPUT -j NFQUEUE --queue-num 0",
+                "-A PVEFW-HOST-IN -m u32 --u32 0x0 -j RETURN"
+            })
+    void unrecognizedRuleThatCouldAcceptEverythingIsUnknown(String rule) {
+        ipv4 = table("iptables", rule + "\n" + RULES);
+        node().cannotTell("unrecognized input: " + rule);
+    }
+
     // ------------------------------------------------------------------ nftables
 
     /** Loads the table of proxmox-firewall with these rules, each a chain's name and its expressions in JSON. */
     private void loadNftables(String... rules) {
         String table = "\"family\": \"inet\", \"table\": \"proxmox-firewall\"";
         StringBuilder json = new StringBuilder(
-                "{\"nftables\": [{\"chain\": {%s, \"name\": \"input\", \"hook\": \"input\"}}".formatted(table));
+                "{\"nftables\": [{\"chain\": {%s, \"name\": \"input\", \"hook\": \"input\", \"prio\": 0}}"
+                        .formatted(table));
+        chains(String.join("\n", rules), "(?m)^(?!input )(\\S+)|'target': '([^']+)'")
+                .forEach(chain -> json.append(", {\"chain\": {%s, \"name\": \"%s\"}}".formatted(table, chain)));
         for (String rule : rules) {
             String[] parts = rule.replace('\'', '"').split(" ", 2);
             json.append(", {\"rule\": {%s, \"chain\": \"%s\", \"expr\": [%s]}}".formatted(table, parts[0], parts[1]));
@@ -361,8 +400,13 @@ final class EnabledTest {
     void theOtherBackEndIsJudgedByItsOwnTable() {
         host("nftables: 1");
         ipv4 = table("iptables", "");
-        loadNftables();
+        String jump = "input {'jump': {'target': 'cluster-in'}}";
+        loadNftables(jump, "cluster-in {'drop': null}");
         node().passes("nftables rules loaded").neverPassesUnread();
+        loadNftables(jump, "cluster-in {'accept': null}");
+        node().fails("the input policy is ACCEPT");
+        loadNftables("cluster-in {'drop': null}");
+        node().cannotTell("the last rule of cluster-in is not understood");
     }
 
     @Test

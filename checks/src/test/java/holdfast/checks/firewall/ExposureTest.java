@@ -46,6 +46,7 @@ final class ExposureTest {
     private String proxies = absent("proxies");
     private String links = "2: vmbr0    inet 172.29.77.11/24 scope global vmbr0\n";
     private String ways = WAYS;
+    private String members = "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n";
 
     private CheckBench node() {
         String around = section("connection", "172.29.77.1 50122 172.29.77.11 22")
@@ -59,7 +60,7 @@ final class ExposureTest {
                 new Exposure(),
                 new FakeSource()
                         .answers("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
-                        .answers("cluster.members", "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n")
+                        .answers("cluster.members", members)
                         .answers(
                                 "proxmox.services",
                                 section("uptime", "1000.00")
@@ -94,7 +95,8 @@ final class ExposureTest {
 
     @Test
     void aNodeThatProxmoxsOwnRulesProtectIsClosed() {
-        node().passes("nothing that listens here is open to everybody").neverPassesUnread();
+        node().passes("TCP and unauthenticated UDP services are not open to the internet")
+                .neverPassesUnread();
     }
 
     @Test
@@ -102,7 +104,7 @@ final class ExposureTest {
         hostRule("-s 203.0.113.0/24 -p tcp -m tcp --dport 22 -j RETURN");
         hostRule("-s 10.20.1.0/24 -p tcp -m tcp --dport 22 -j RETURN");
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
-                .passes("only administrators, members and storage reach what listens here");
+                .passes("reachable only by administrators, members and storage");
     }
 
     @Test
@@ -145,7 +147,6 @@ final class ExposureTest {
                 "-i wg0 -p tcp -m tcp --dport 22 -j RETURN",
                 "-p tcp -m tcp --dport 443 -j RETURN",
                 "-p udp -m udp --dport 5404:5412 -j RETURN",
-                "-p tcp -m tcp --dport 22 -m recent --update --seconds 60 --hitcount 4 --name ssh --mask 255.255.255.255 --rsource -j ACCEPT",
                 "-m conntrack --ctstate ESTABLISHED -j ACCEPT"
             })
     void whatIsForSomebodyOrForNothingThatListensIsNoMatter(String rule) {
@@ -205,7 +206,7 @@ final class ExposureTest {
     void whoeverHasNoFirewallIsOpen() {
         rules = "*filter\n:INPUT ACCEPT [0:0]\n";
         clusterFw = "";
-        node().fails("anybody can reach tcp 8006 (pveproxy), tcp 22 (sshd)")
+        node().fails("anybody can reach tcp 22 (sshd), tcp 8006 (pveproxy)")
                 .refusesToMend("nothing else would keep strangers out: the firewall is off");
         node().under("firewall: { enabled: false }").passes("the policy does not ask for the firewall");
     }
@@ -278,20 +279,120 @@ final class ExposureTest {
     }
 
     @Test
-    void ofALargeSetAnybodyMayBeAMember() {
-        sets = SETS + "create geo hash:net family inet hashsize 4096 maxelem 900000\nlarge geo\n";
+    void largeAllowlistIsEvaluatedByItsSize() {
+        sets = SETS + "create geo hash:net family inet hashsize 4096 maxelem 900000\nlarge geo 0.03\n";
         hostRule("-p tcp -m tcp --dport 22 -m set --match-set geo src -j RETURN");
         node().cannotTell("it depends on -A PVEFW-HOST-IN -p tcp -m tcp --dport 22 -m set --match-set geo src");
+        sets = sets.replace("0.03", "5.8e-06");
+        node().passes();
+        node().under("firewall: { admin_networks: [203.0.113.0/24] }").cannotTell("--match-set geo src");
     }
 
     @Test
-    void aPortThatIsLedToAnotherMachineIsNotClosed() {
-        rules =
-                "*nat\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -p tcp -m tcp --dport 8080 -j DNAT --to-destination 172.17.0.2:80\n"
-                        + GENUINE;
+    void largeBlocklistDoesNotHideAnOpenPort() {
+        sets = SETS
+                + "create abusers hash:net family inet hashsize 4096 maxelem 32768\nlarge abusers 5.82076609134674e-06\n";
+        hostRule(
+                "-m set --match-set abusers src -g PVEFW-reject\n-A PVEFW-HOST-IN -p tcp -m tcp --dport 8006 -j RETURN");
+        node().fails(
+                        "anybody can reach tcp 8006 (pveproxy) (by -A PVEFW-HOST-IN -p tcp -m tcp --dport 8006 -j RETURN)");
+    }
+
+    private void nat(String... lines) {
+        rules += "*nat\n:PREROUTING ACCEPT [0:0]\n:POSTROUTING ACCEPT [0:0]\n" + String.join("\n", lines) + "\n";
+        proxies = section("switches", "forwarding vmbr0");
+    }
+
+    @Test
+    void redirectedPortCountsForTheServiceBehindIt() {
+        String redirect = "-A PREROUTING -p tcp -m tcp --dport 443 -j REDIRECT --to-ports 8006";
+        nat(redirect);
+        node().passes();
+        hostRule("-m conntrack --ctstate DNAT -j ACCEPT");
+        nat(redirect);
+        node().under("firewall: { admin_networks: [203.0.113.0/24], public_ports: [443] }")
+                .fails("anybody can reach tcp 8006 (pveproxy) through port 443 (by " + redirect + ")")
+                .refusesToMend("a NAT rule leads port 443 to this service");
+    }
+
+    @Test
+    void redirectOfAnAddressThatIsOnlyRoutedToTheNodeCounts() {
+        hostRule("-m conntrack --ctstate DNAT -j ACCEPT");
+        nat("-A PREROUTING -d 198.51.100.5/32 -j DNAT --to-destination 172.29.77.11");
+        node().fails("anybody can reach tcp 22 (sshd), tcp 8006 (pveproxy)");
+    }
+
+    @Test
+    void portsForwardedToAGuestAreNotServicesOfTheNode() {
+        sockets = SOCKETS + "tcp LISTEN 0 4096 *:3128 *:* users:((\"spiceproxy\",pid=9,fd=7))\n";
+        nat("-A PREROUTING -i vmbr0 -p tcp -m multiport ! --dports 22,8006 -j DNAT --to-destination 10.10.10.2");
+        node().passes();
+    }
+
+    @Test
+    void publishedContainerPortBypassesTheInputChain() {
         sockets = SOCKETS + "tcp LISTEN 0 4096 0.0.0.0:8080 0.0.0.0:* users:((\"docker-proxy\",pid=9,fd=7))\n";
-        node().cannotTell(
-                        "whether anybody can reach tcp 8080 (docker-proxy) is not known: it depends on -A PREROUTING");
+        nat("-A PREROUTING -p tcp -m tcp --dport 8080 -j DNAT --to-destination 172.17.0.2:80");
+        node().fails("anybody can reach tcp 8080 (docker-proxy) (by -A PREROUTING");
+        rules = rules.replace("-A FORWARD -j", "-A FORWARD -m conntrack --ctorigdstport 8080 -j DROP\n-A FORWARD -j");
+        node().passes();
+    }
+
+    @Test
+    void portForwardedToAnotherMemberCountsWithSourceNat() {
+        members = """
+                {"nodename": "pve1", "version": 4, "cluster": {"name": "lab", "version": 2, "nodes": 2, "quorate": 1},
+                "nodelist": {"pve1": {"id": 1, "online": 1, "ip": "172.29.77.11"}, "pve2": {"id": 2, "online": 1, "ip": "172.29.77.12"}}}
+                """;
+        nat("-A PREROUTING -p tcp -m tcp --dport 8007 -j DNAT --to-destination 172.29.77.12:8006");
+        node().passes();
+        rules += "-A POSTROUTING -o vmbr0 -j MASQUERADE\n";
+        node().fails("anybody can reach tcp 8006 (member 172.29.77.12) through port 8007");
+    }
+
+    @Test
+    void fileOnTheNodeCannotApproveTheInternet() {
+        hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
+        clusterFw += "[ALIASES]\nlocal_network 0.0.0.0/0\n";
+        node().fails("anybody can reach tcp 8006");
+    }
+
+    @Test
+    void loopbackIsNotAnOutsideAddress() {
+        hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
+        proxies = section("proxies", "ALLOW_FROM=\"127.0.0.1,203.0.113.0/24\"\nDENY_FROM=\"all\"\nPOLICY=\"allow\"\n");
+        node().under("firewall: { admin_networks: [203.0.113.0/24] }").passes();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ALLOW_FROM=\"10.0.0.0/8,0/1\"", "ALLOW_FROM=\"$OFFICE\"", "line 3"})
+    void unrecognizedAccessListDoesNotBlock(String line) {
+        proxies = section("proxies", line + "\nDENY_FROM=all\n");
+        node().passes();
+        hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
+        node().cannotTell("it depends on its own list, /etc/default/pveproxy");
+    }
+
+    @Test
+    void allowUsersWithWildcardsCountsWithoutReverseDns() {
+        hostRule("-p tcp -m tcp --dport 22 -j RETURN");
+        String settings =
+                "listenaddress 0.0.0.0:22\nusedns no\nallowusers root@172.29.77.*\nallowusers ops@203.0.113.0/24,172.29.77.1?\n";
+        proxies = section("logins", settings);
+        node().under("firewall: { admin_networks: [203.0.113.0/24] }").passes();
+        proxies = section("logins", settings.replace("usedns no", "usedns yes"));
+        node().fails("anybody can reach tcp 22 (sshd)");
+        proxies = section("logins", settings.replace(":22", ":2222"));
+        node().fails("anybody can reach tcp 22 (sshd)");
+    }
+
+    @Test
+    void unrecognizedSocketOrRouteIsUnknown() {
+        sockets = SOCKETS + "mptcp LISTEN 0 128 *:9000 *:*\n";
+        node().cannotTell("unrecognized input: ss: mptcp");
+        sockets = SOCKETS;
+        ways += "default nhid 12 proto bgp\n";
+        node().cannotTell("unrecognized input: ip route: default nhid 12");
     }
 
     @Test
@@ -313,8 +414,8 @@ final class ExposureTest {
     @Test
     void whoeverChoosesHisOwnPortGetsInByIt() {
         hostRule("-p tcp -m tcp --sport 1024:65535 --dport 22 -j RETURN");
-        node().cannotTell("whether anybody can reach tcp 22 (sshd)");
-        hostRule("-p tcp -m tcp --sport 20 -j ACCEPT");
+        node().fails("anybody can reach tcp 22 (sshd) (by");
+        hostRule("-p tcp -m tcp --sport 443 -j RETURN");
         node().fails("anybody can reach");
         hostRule("-p tcp -m tcp --sport 20 -j DROP");
         node().passes();

@@ -39,6 +39,16 @@ final class GuestSeparationTest {
 
     private static final String BRIDGES = "bridge vmbr0 0\nbridge vmbr1 0\nport eno1 vmbr0\n";
 
+    private static final String MEMBERS = """
+            {"nodename": "pve1", "version": 4, "cluster": {"name": "lab", "version": 2, "nodes": 2, "quorate": 1},
+            "nodelist": {"pve1": {"id": 1, "online": 1, "ip": "172.29.77.11"}, "pve2": {"id": 2, "online": 1, "ip": "172.29.77.12"}}}
+            """;
+
+    /** Without two rules that accept any address. */
+    private static final String FIREWALL = Transcripts.read("firewall-on/iptables-save.stdout")
+            .replaceAll("(?m)^-A PVEFW-HOST-IN -p tcp -m tcp --dport (22|8006) -j RETURN\n", "");
+
+    private String ways = WAYS;
     private String rules = "";
     private String sockets = SOCKETS;
 
@@ -46,6 +56,8 @@ final class GuestSeparationTest {
         return bench(
                 new GuestSeparation(),
                 new FakeSource()
+                        .answers("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
+                        .answers("cluster.members", MEMBERS)
                         .answers(
                                 "firewall.rules",
                                 absent("proxies")
@@ -53,7 +65,7 @@ final class GuestSeparationTest {
                                         + section("addresses", ADDRESSES)
                                         + section("routes", "")
                                         + absent("routes6")
-                                        + section("ways", WAYS)
+                                        + section("ways", ways)
                                         + section("ways6", WAYS6)
                                         + section("links", links)
                                         + rules
@@ -89,21 +101,54 @@ final class GuestSeparationTest {
                 .passes();
     }
 
-    @Test
-    void proxmoxsFirewallStandsBetween() {
-        rules = section(
-                        "iptables",
-                        // Two of its rules let everybody in.
-                        Transcripts.read("firewall-on/iptables-save.stdout")
-                                .replaceAll("(?m)^-A PVEFW-HOST-IN -p tcp -m tcp --dport (22|8006) -j RETURN\n", ""))
+    private void firewall(String more, String... management) {
+        rules = section("iptables", FIREWALL + more)
                 + NO_IPV6
+                + section("switches", "forwarding vmbr1")
                 + section(
                         "sets",
-                        "create PVEFW-0-management-v4 hash:net family inet hashsize 64 maxelem 64\nadd PVEFW-0-management-v4 172.29.77.0/24\n");
+                        "create PVEFW-0-management-v4 hash:net family inet hashsize 64 maxelem 64\nadd PVEFW-0-management-v4 "
+                                + String.join("\nadd PVEFW-0-management-v4 ", management));
+    }
+
+    @Test
+    void guestInTheNetworkThatTheFirewallAllowsIsALowFinding() {
+        firewall("", "172.29.77.0/24");
         node(BRIDGES + "nic tap100i0 fwpr100p0 vmbr0\n")
-                .passes("rules keep guests from the node's services, but for those with an address in 172.29.77.0/24");
+                .failsAs(
+                        Severity.LOW,
+                        "guests on vmbr0 can reach 22 (sshd), 8006 (pveproxy): the firewall allows their network 172.29.77.0/24")
+                .advising("local_network");
+        node(BRIDGES + "nic tap100i0 tap100i0 ovs-system\n").cannotTell("tap100i0 is plugged into ovs-system");
+    }
+
+    @Test
+    void firewallThatAllowsSingleHostsPasses() {
+        firewall("", "172.29.77.11", "172.29.77.12");
+        node(BRIDGES + "nic tap100i0 fwpr100p0 vmbr0\n").passes("unless a guest takes an address in 172.29.77.11");
         // Whatever Open vSwitch does with their frames.
-        node(BRIDGES + "nic tap100i0 tap100i0 ovs-system\n").passes("rules keep guests from the node's services");
+        node(BRIDGES + "nic tap100i0 tap100i0 ovs-system\n").passes("rules block guests");
+    }
+
+    @Test
+    void guestBehindNatReachesOtherMembers() {
+        String guest = BRIDGES + "nic tap100i0 tap100i0 vmbr1\n";
+        String nat = "*nat\n:POSTROUTING ACCEPT\n-A POSTROUTING -s 192.168.100.0/24 -o vmbr0 -j %s\n";
+        ways += "192.168.100.0/24 dev vmbr1 proto kernel scope link src 192.168.100.1\n";
+        firewall("", "172.29.77.0/24");
+        node(guest).passes("no running guest can reach");
+        firewall(nat.formatted("SNAT --to-source 198.51.100.5"), "172.29.77.0/24");
+        node(guest).passes();
+        firewall(nat.formatted("MASQUERADE"), "172.29.77.0/24");
+        node(guest)
+                .failsAs(
+                        Severity.MEDIUM,
+                        "guests on vmbr1 can reach other cluster members (172.29.77.12 port 22, 172.29.77.12 port 8006)")
+                .advising("iptables -I FORWARD -i vmbr1");
+        rules = rules.replace(
+                "-A FORWARD -j",
+                "-A FORWARD -d 172.29.77.12/32 -i vmbr1 -m conntrack --ctstate NEW -j DROP\n-A FORWARD -j");
+        node(guest).passes();
     }
 
     @Test
@@ -127,7 +172,7 @@ final class GuestSeparationTest {
     void rulesForIpv4AloneLeaveTheOtherWay() {
         rules = section("iptables", "*filter\n:INPUT DROP [0:0]\nCOMMIT\n");
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\n")
-                .failsAs(Severity.LOW, "by the IPv6 address that the node gives itself there");
+                .failsAs(Severity.LOW, "through the node's IPv6 link-local address");
     }
 
     @Test
@@ -135,7 +180,7 @@ final class GuestSeparationTest {
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr1\n")
                 .failsAs(
                         Severity.LOW,
-                        "guests on vmbr1 can reach 22 (sshd), 8006 (pveproxy) by the IPv6 address that the node gives itself there")
+                        "guests on vmbr1 can reach 22 (sshd), 8006 (pveproxy) through the node's IPv6 link-local address")
                 .advising("net.ipv6.conf.vmbr1.disable_ipv6=1");
         sockets = SOCKETS.replaceAll("(?m)^.*(\\*:8006|\\[::]:22).*\n", "");
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr1\n").passes();
@@ -157,6 +202,11 @@ final class GuestSeparationTest {
         String ovs = BRIDGES + "nic tap100i0 tap100i0 ovs-system\n";
         node(ovs).cannotTell("tap100i0 is plugged into ovs-system");
         node(ovs + "nic tap101i0 tap101i0 vmbr0\n").fails("guests on vmbr0 can reach");
+    }
+
+    @Test
+    void unrecognizedNetworkDeviceIsUnknown() {
+        node(BRIDGES + "nic tap100 tap100 vmbr0\n").cannotTell("unrecognized input: nic tap100");
     }
 
     @Test

@@ -203,6 +203,11 @@ final class ListeningTest {
     }
 
     @Test
+    void unexpectedHttpStatusIsUnknown() {
+        on(api().http("404 Not Found")).cannotTell("unrecognized input: GET /api2/json/access/domains: 404");
+    }
+
+    @Test
     void aHandshakeThatNeverFinishesFails() {
         on(new ApiAnswer().tls("CONNECTED(00000003)"))
                 .fails("port 8006 accepts connections, but TLS does not finish: nothing came within 9 s")

@@ -81,13 +81,13 @@ final class Healthy {
                         "/proc/net/unix",
                         "Num       RefCount Protocol Flags    Type St Inode Path\n0000000000000000: 00000002 00000000 00010000 0001 01 21001 /run/watchdog-mux.sock\n")
                 .file("/proc/uptime", "100000.00 190000.00\n")
-                // A guest that runs, with a firewall of its own.
-                .file("/sys/class/net/vmbr0/bridge/vlan_filtering", "0\n")
+                // A guest that runs, with a firewall of its own, on a bridge for guests.
+                .file("/sys/class/net/vmbr1/bridge/vlan_filtering", "0\n")
                 .file("/sys/class/net/fwbr100i0/bridge/vlan_filtering", "0\n")
                 .file("/sys/class/net/tap100i0/ifindex", "10\n")
                 .file("/sys/class/net/fwpr100p0/ifindex", "11\n")
                 .link("/sys/class/net/tap100i0/master", "../fwbr100i0")
-                .link("/sys/class/net/fwpr100p0/master", "../vmbr0")
+                .link("/sys/class/net/fwpr100p0/master", "../vmbr1")
                 .file("/sys/block/sda/size", "201326592\n")
                 // It starts by GRUB.
                 .file("/boot/vmlinuz-6.8.12-11-pve", "kernel\n")

@@ -1,0 +1,49 @@
+package holdfast.checks.firewall;
+
+import holdfast.netfilter.AddressSet;
+import holdfast.netfilter.Transport;
+import holdfast.text.Cidr;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A service and the unapproved addresses that reach it in one address family.
+ *
+ * @param owner the program or the cluster member; empty if the kernel itself listens
+ * @param through the port that a NAT rule leads to the service; empty if it is reached directly
+ * @param everybody whether the addresses are a large part of the internet
+ */
+record OpenPort(
+        Transport transport,
+        int port,
+        String owner,
+        Optional<Integer> through,
+        AddressSet untrusted,
+        boolean everybody,
+        Optional<String> rule) {
+
+    String service() {
+        return "%s %d%s%s"
+                .formatted(
+                        transport.word(),
+                        port,
+                        owner.isEmpty() ? "" : " (" + owner + ")",
+                        through.map(other -> " through port " + other).orElse(""));
+    }
+
+    /** The networks that identify the responsible rule: a rule for one company does not let in half of the internet. */
+    List<Cidr> largest() {
+        int widest = everybody ? (untrusted.isIpv6() ? 15 : 7) : 128;
+        return untrusted.networks(256).stream()
+                .filter(network -> network.prefix() <= widest)
+                .toList();
+    }
+
+    String callers() {
+        return everybody
+                ? "anybody"
+                : untrusted.networks(3).stream().map(Cidr::shortest).collect(Collectors.joining(", "))
+                        + (untrusted.networks(4).size() > 3 ? " and others" : "");
+    }
+}

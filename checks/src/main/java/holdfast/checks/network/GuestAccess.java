@@ -1,0 +1,153 @@
+package holdfast.checks.network;
+
+import holdfast.netfilter.AddressSet;
+import holdfast.netfilter.Answer;
+import holdfast.netfilter.Endpoint;
+import holdfast.netfilter.ListeningSocket;
+import holdfast.netfilter.MemberAccess;
+import holdfast.netfilter.PacketFilter;
+import holdfast.netfilter.Transport;
+import holdfast.text.Cidr;
+import holdfast.text.Clean;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** What the rules allow to guests, for each interface of the node that their frames arrive on. */
+final class GuestAccess {
+
+    /** How guests get to a service, the most serious first. */
+    enum Path {
+        /** No rule restricts the source address. */
+        UNFILTERED,
+        /** The service is another member's, and source NAT gives guests the address of this node. */
+        NAT,
+        /** A rule allows the network that the guests are attached to. */
+        SHARED_NETWORK,
+        /** Only the IPv6 link-local address is open. */
+        LINK_LOCAL
+    }
+
+    /** @param detail the network or the NAT rule; otherwise empty */
+    record Opening(Path path, String link, String service, String detail) {}
+
+    /** NFS, iSCSI, SMB, Ceph's monitors, Gluster. */
+    private static final Set<Integer> STORAGE = Set.of(445, 2049, 3260, 3300, 6789, 24007);
+
+    private static final Set<String> PROGRAMS = Set.of("corosync", "glusterd", "pveproxy", "smbd", "sshd");
+
+    /** A share of the internet that is larger than any company's networks together. */
+    private static final double MANY = 1 / 128.0;
+
+    private static final Cidr INTERNET = Cidr.parse("0.0.0.0/0").orElseThrow();
+    private static final Cidr INTERNET_IPV6 = Cidr.parse("2000::/3").orElseThrow();
+
+    private final MemberAccess members;
+    private final PacketFilter filter;
+    private final List<Integer> publicPorts;
+    private final List<Opening> openings = new ArrayList<>();
+    private final List<String> doubts = new ArrayList<>();
+    private final SortedSet<String> exceptions = new TreeSet<>();
+
+    GuestAccess(MemberAccess members, List<Integer> publicPorts, Set<String> links) {
+        this.members = members;
+        this.filter = members.filter();
+        this.publicPorts = publicPorts;
+        links.forEach(this::examine);
+    }
+
+    List<Opening> openings() {
+        return List.copyOf(openings);
+    }
+
+    List<String> doubts() {
+        return List.copyOf(doubts);
+    }
+
+    /** Addresses that a rule allows and that a guest could take, although they are not the guests' network. */
+    List<String> exceptions() {
+        return List.copyOf(exceptions);
+    }
+
+    private void examine(String link) {
+        List<ListeningSocket> sockets = filter.allSockets().stream()
+                .filter(socket -> matters(socket) && !publicPorts.contains(socket.port()))
+                .sorted(Comparator.comparingInt(ListeningSocket::port))
+                .toList();
+        for (ListeningSocket socket : sockets) {
+            for (boolean ipv6 : List.of(false, true)) {
+                filter.callers(socket, ipv6, link).ifPresent(answer -> examine(link, service(socket), answer));
+            }
+        }
+        for (Endpoint member : members.services()) {
+            if (!publicPorts.contains(member.port())) {
+                Answer answer = members.routed(member, link);
+                String service = "%s port %d".formatted(member.host(), member.port());
+                answer.in()
+                        .first()
+                        .ifPresent(guest -> openings.add(new Opening(
+                                Path.NAT,
+                                link,
+                                service,
+                                answer.translation(guest).orElse(""))));
+                doubt(link, service, answer, !answer.doubt().isEmpty());
+            }
+        }
+    }
+
+    private void examine(String link, String service, Answer answer) {
+        Optional<Opening> opening = opening(link, service, answer.in());
+        opening.ifPresent(openings::add);
+        doubt(link, service, answer, opening(link, service, answer.possible()).isPresent());
+        answer.possible()
+                .and(filter.behind(link, answer.in().isIpv6()))
+                .networks(GuestSeparation.NAMED)
+                .forEach(network -> exceptions.add(network.shortest()));
+    }
+
+    /** A guest can take any address that the node routes to this interface. */
+    private Optional<Opening> opening(String link, String service, AddressSet allowed) {
+        boolean ipv6 = allowed.isIpv6();
+        AddressSet usable = allowed.and(filter.behind(link, ipv6));
+        boolean routable = !(ipv6 ? usable.minus(AddressSet.LINK_LOCAL) : usable).isEmpty();
+        if (routable && allowed.share(ipv6 ? INTERNET_IPV6 : INTERNET) > MANY) {
+            return Optional.of(new Opening(Path.UNFILTERED, link, service, ""));
+        }
+        return filter.networks(link).stream()
+                .filter(network -> network.isIpv6() == ipv6 && usable.share(network) >= 0.5)
+                .map(network -> ipv6 && AddressSet.LINK_LOCAL.contains(network.address())
+                        ? new Opening(Path.LINK_LOCAL, link, service, "")
+                        : new Opening(Path.SHARED_NETWORK, link, service, network.shortest()))
+                .min(Comparator.comparing(Opening::path));
+    }
+
+    private void doubt(String link, String service, Answer answer, boolean possible) {
+        if (possible) {
+            doubts.add("%s on %s depends on %s"
+                    .formatted(
+                            service,
+                            Clean.line(link, 20),
+                            answer.cause(answer.doubt())
+                                    .map(rule -> Clean.line(rule, 200))
+                                    .orElse("more rules than can be evaluated")));
+        }
+    }
+
+    private static boolean matters(ListeningSocket socket) {
+        return socket.port() == 22
+                || socket.port() == 8006
+                || PROGRAMS.contains(socket.program())
+                || socket.program().startsWith("ceph-")
+                || (socket.transport() == Transport.TCP && STORAGE.contains(socket.port()));
+    }
+
+    private static String service(ListeningSocket socket) {
+        return socket.program().isEmpty()
+                ? Integer.toString(socket.port())
+                : "%d (%s)".formatted(socket.port(), Clean.line(socket.program(), 20));
+    }
+}

@@ -1,0 +1,149 @@
+package holdfast.netfilter;
+
+import holdfast.netfilter.Condition.Ports;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+/**
+ * The rules of all back ends for one address family and transport protocol. Marks and translations carry over from one back end
+ * to the next, so their base chains are run in one sequence.
+ *
+ * @param translations the rules that may change a packet's destination
+ * @param largeSets the share of the address space in each set that was too large to transfer
+ * @param testsDestinations whether the destination address can change a result
+ * @param outsideLargeSets whether clients are assumed to be in none of the large sets
+ * @param budget how many rules may still be tested
+ */
+record Netfilter(
+        boolean ipv6,
+        Transport transport,
+        Routing routing,
+        List<BaseChain> baseChains,
+        List<Translation> translations,
+        Map<String, Double> largeSets,
+        boolean testsDestinations,
+        boolean outsideLargeSets,
+        AtomicInteger budget) {
+
+    record BaseChain(Ruleset rules, Ruleset.Hook hook) {}
+
+    /** @param conditions those of its rule */
+    record Translation(List<Condition> conditions, Action.Translate target) {
+        boolean leadsTo(int port) {
+            return target.ports().filter(range -> range.has(port)).isPresent();
+        }
+    }
+
+    private record Result(Answer answer, int lastPort) {}
+
+    static Netfilter of(boolean ipv6, Transport transport, Routing routing, List<Ruleset> rulesets, int budget) {
+        List<BaseChain> bases = new ArrayList<>();
+        List<Translation> translations = new ArrayList<>();
+        Map<String, Double> large = new HashMap<>();
+        boolean destinations = false;
+        for (Ruleset rules : rulesets) {
+            rules.hooks().forEach(hook -> bases.add(new BaseChain(rules, hook)));
+            for (Rule rule : rules.reachable(stage -> stage.compareTo(Ruleset.Stage.PREROUTING) <= 0)) {
+                if (rule.action() instanceof Action.Translate target) {
+                    translations.add(new Translation(rule.conditions(), target));
+                } else if (rule.action() instanceof Action.Divert || rules.isUnknown(rule.action())) {
+                    translations.add(new Translation(rule.conditions(), Action.Translate.unknown(ipv6)));
+                }
+            }
+            for (Rule rule : rules.reachable(stage -> true)) {
+                for (Condition condition : rule.conditions()) {
+                    destinations |= condition instanceof Condition.Destinations;
+                    if (condition instanceof Condition.LargeSet set) {
+                        large.put(set.name(), set.share());
+                    }
+                }
+            }
+        }
+        bases.sort(Comparator.comparingInt((BaseChain base) -> base.hook().position())
+                .thenComparingInt(base -> base.hook().priority()));
+        return new Netfilter(
+                ipv6,
+                transport,
+                routing,
+                List.copyOf(bases),
+                List.copyOf(translations),
+                Map.copyOf(large),
+                destinations || !translations.isEmpty(),
+                false,
+                new AtomicInteger(budget));
+    }
+
+    Netfilter with(boolean outside, AtomicInteger left) {
+        return new Netfilter(
+                ipv6, transport, routing, baseChains, translations, largeSets, testsDestinations, outside, left);
+    }
+
+    boolean spend(int rules) {
+        return !isExhausted() && budget.addAndGet(-rules) >= 0;
+    }
+
+    boolean isExhausted() {
+        return budget.get() < 0;
+    }
+
+    boolean hasSourceNat() {
+        return baseChains.stream()
+                .anyMatch(base -> base.hook().nat() && base.hook().stage() == Ruleset.Stage.POSTROUTING);
+    }
+
+    /** The translations that may lead to one of these addresses. */
+    List<Translation> translationsTo(Predicate<AddressSet> addresses) {
+        return translations.stream()
+                .filter(nat -> nat.target().addresses().map(addresses::test).orElse(true))
+                .toList();
+    }
+
+    /** Who reaches the goal with this connection. */
+    Answer ask(Connection connection, Goal goal) {
+        return tryAll(connection, goal).answer();
+    }
+
+    /** Who reaches the goal through a port that is redirected to it, by the first port of each range. */
+    SortedMap<Integer, Answer> askOtherPorts(InetAddress to, String arrival, Goal goal) {
+        SortedMap<Integer, Answer> answers = new TreeMap<>();
+        Goal redirected = goal.redirected();
+        for (int port = 1; port <= Ports.ALL.to() && !isExhausted(); port++) {
+            if (port != goal.endpoint().port()) {
+                Result result = tryAll(new Connection(to, port, arrival), redirected);
+                if (!result.answer().possible().isEmpty()) {
+                    answers.put(port, result.answer());
+                }
+                port = result.lastPort();
+            }
+        }
+        return answers;
+    }
+
+    /** A client chooses its source port, so one port of each range that the rules distinguish is tried. */
+    private Result tryAll(Connection connection, Goal goal) {
+        Answer answer = Answer.nobody(ipv6);
+        int lastPort = Ports.ALL.to();
+        for (int sourcePort = 1; sourcePort <= Ports.ALL.to(); sourcePort++) {
+            int lastSourcePort = Ports.ALL.to();
+            for (boolean adjusting : List.of(false, true)) {
+                Matching matching = new Matching(this, connection, sourcePort, adjusting);
+                answer = answer.or(new Walk(this, connection, goal, matching).answer());
+                lastPort = Math.min(lastPort, matching.lastPort());
+                lastSourcePort = Math.min(lastSourcePort, matching.lastSourcePort());
+                if (!matching.metAdjustable()) {
+                    break;
+                }
+            }
+            sourcePort = lastSourcePort;
+        }
+        return new Result(answer, lastPort);
+    }
+}
