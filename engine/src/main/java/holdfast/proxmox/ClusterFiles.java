@@ -17,12 +17,14 @@ import java.util.Optional;
  * @param guests all guests of the cluster
  * @param highAvailability the HA stack's own word
  * @param authority the fingerprint of the cluster's CA, by which two clusters of one name are told apart
+ * @param now the member's time when it read HA's status, in seconds since 1970
  */
 public record ClusterFiles(
         Reading<Optional<String>> corosyncConf,
         Reading<List<Guest>> guests,
         Reading<HighAvailability> highAvailability,
-        Reading<String> authority) {
+        Reading<String> authority,
+        Reading<Long> now) {
 
     /** What scripts in Perl need for the files of {@code /etc/pve}: {@code mounted}, {@code conf}, {@code certificates}. */
     public static final String COMMON = ScriptFile.beside(ClusterFiles.class, "etc-pve.pl");
@@ -45,7 +47,8 @@ public record ClusterFiles(
                                 .then(agents -> understood(() -> HighAvailability.of(manager, agents)))),
                 sections.text("authority")
                         .then(text -> Certificates.first("pve-root-ca.pem", text))
-                        .then(certificate -> Reading.known(certificate.fingerprint())));
+                        .then(certificate -> Reading.known(certificate.fingerprint())),
+                sections.text("now").then(text -> understood(() -> Long.valueOf(text))));
     }
 
     private static <T> Reading<T> understood(java.util.function.Supplier<T> parser) {

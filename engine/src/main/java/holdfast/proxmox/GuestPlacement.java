@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * @param storages by name
  * @param replicas the targets of a guest's enabled replication jobs, by the guest's number
  * @param mappings the members that have a mapped device or directory, by its name
- * @param managed the guests that HA looks after, such as {@code vm:100}
+ * @param managed the guests that HA recovers, such as {@code vm:100}; not ignored or disabled ones
  * @param bounds HA's rules that a resource may run on some members only
  * @param bonds HA's rules that resources run together or apart
  */
@@ -28,6 +28,16 @@ public record GuestPlacement(
         Set<String> managed,
         List<Bound> bounds,
         List<Bond> bonds) {
+
+    /** The expected lines of HA's configuration, as {@code member-load.pl} prints it. */
+    public static final Map<String, String> LINES = Map.of(
+            "resources", "(?:vm|ct):\\s*\\d+|group\\s+\\S+|state\\s+(?:started|enabled|stopped|disabled|ignored)",
+            "groups", "group:\\s*\\S+|nodes\\s.+|restricted(?:\\s+[01])?",
+            "rules",
+                    "(?:node|resource)-affinity:\\s*\\S+|affinity\\s+(?:positive|negative)|(?:nodes|resources)\\s.+|(?:strict|disable)(?:\\s+[01])?",
+            "storages", "[a-z0-9_-]+:\\s*\\S+|nodes\\s.+|(?:shared|disable)(?:\\s+[01])?",
+            "replication", "local:\\s*\\d+-\\d+|target\\s+\\S+|disable(?:\\s+[01])?",
+            "watchdog", "open|armed");
 
     /** Types that are shared without being told so (pve-storage, Storage/Plugin.pm), over both releases. */
     private static final Set<String> SHARED =
@@ -106,8 +116,8 @@ public record GuestPlacement(
     }
 
     /** Whether HA may start it there, as far as no other resource has a say in it. */
-    public boolean allows(String node, GuestConfig guest) {
-        return bounds.stream().allMatch(bound -> bound.allows(guest.id(), node));
+    public boolean allows(String node, String resource) {
+        return bounds.stream().allMatch(bound -> bound.allows(resource, node));
     }
 
     /**
@@ -164,7 +174,10 @@ public record GuestPlacement(
                 byName,
                 replicas,
                 mapped,
-                managed.stream().map(GuestPlacement::id).collect(Collectors.toSet()),
+                managed.stream()
+                        .filter(resource -> !resource.option("state").orElse("").matches("ignored|disabled"))
+                        .map(GuestPlacement::id)
+                        .collect(Collectors.toSet()),
                 bounds,
                 bonds);
     }

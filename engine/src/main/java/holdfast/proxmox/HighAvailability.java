@@ -17,9 +17,16 @@ import java.util.TreeMap;
  * @param nodes what the CRM says of each member: {@code online}, {@code maintenance}, {@code unknown}, {@code fence}, {@code gone}
  * @param services the resources, by id
  * @param agents each member's LRM, by the member's name
+ * @param disarmed whether {@code disarm-ha} was requested
+ * @param timestamp when the CRM last wrote its status, in seconds since 1970; 0 if never
  */
 public record HighAvailability(
-        Optional<String> master, Map<String, String> nodes, List<Service> services, Map<String, Agent> agents) {
+        Optional<String> master,
+        Map<String, String> nodes,
+        List<Service> services,
+        Map<String, Agent> agents,
+        boolean disarmed,
+        long timestamp) {
 
     /**
      * @param id such as {@code vm:100}
@@ -42,8 +49,9 @@ public record HighAvailability(
      *
      * @param mode {@code active}, {@code maintenance}, {@code restart}, {@code shutdown}, {@code disarm}
      * @param state {@code active}, {@code wait_for_agent_lock}, {@code lost_agent_lock}, {@code maintenance}
+     * @param timestamp when it last wrote its status
      */
-    public record Agent(String mode, String state) {
+    public record Agent(String mode, String state, long timestamp) {
 
         /**
          * Whether it keeps a watchdog from resetting its node: then the node is reset about a minute after it lost
@@ -94,11 +102,14 @@ public record HighAvailability(
                 Value.Mapping status = PmxcfsJson.object("lrm_status", line.substring(tab + 1));
                 lrms.put(
                         line.substring(0, tab),
-                        new Agent(PmxcfsJson.text(status, "mode"), PmxcfsJson.text(status, "state")));
+                        new Agent(
+                                PmxcfsJson.text(status, "mode"), PmxcfsJson.text(status, "state"), timestamp(status)));
+            } else if (tab <= 0 && !line.isBlank()) {
+                throw new IllegalArgumentException("lrm_status is not a JSON object on one line");
             }
         }
         if (manager.isEmpty() || manager.get().isBlank()) {
-            return new HighAvailability(Optional.empty(), Map.of(), List.of(), lrms);
+            return new HighAvailability(Optional.empty(), Map.of(), List.of(), lrms, false, 0);
         }
         Value.Mapping status = PmxcfsJson.object("ha/manager_status", manager.get());
         Map<String, String> nodes = new LinkedHashMap<>();
@@ -119,6 +130,17 @@ public record HighAvailability(
         });
         services.sort(java.util.Comparator.comparing(Service::id));
         String master = PmxcfsJson.text(status, "master_node");
-        return new HighAvailability(master.isEmpty() ? Optional.empty() : Optional.of(master), nodes, services, lrms);
+        return new HighAvailability(
+                master.isEmpty() ? Optional.empty() : Optional.of(master),
+                nodes,
+                services,
+                lrms,
+                status.get("disarm").isPresent(),
+                timestamp(status));
+    }
+
+    private static long timestamp(Value.Mapping status) {
+        String seconds = PmxcfsJson.text(status, "timestamp");
+        return seconds.matches("\\d{1,15}") ? Long.parseLong(seconds) : 0;
     }
 }

@@ -107,7 +107,7 @@ public record MemberLoad(
                         .filter(line -> line.startsWith(number))
                         .map(line -> line.substring(number.length()))
                         .collect(Collectors.toSet());
-                guests.add(GuestConfig.parse(id, section.text(), targets));
+                guests.add(GuestConfig.parse(id, text(sections, name), targets));
             }
         });
         return List.copyOf(guests);

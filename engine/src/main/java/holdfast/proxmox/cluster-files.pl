@@ -12,5 +12,6 @@ for my $node (sort readdir $nodes) {
     if (defined $text) { $agents .= "$node\t$text\n" } else { ($agents, $failed) = ("$file: $!", 1); last }
 }
 section("agents", $agents, $failed);
+section("now", time);
 contents("authority", "/etc/pve/pve-root-ca.pem", \&certificates);
 section("finished");

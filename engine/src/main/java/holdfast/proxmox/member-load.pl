@@ -36,7 +36,7 @@ section("ceph-configured") if -e "/etc/pve/ceph.conf";
 # Of a file of sections their heads and the named options.
 sub told_of { my ($name, $file, $options) = @_; contents($name, $file, sub { join "", map { /^\s+(?:$options)\b/ || /^(?:\S+:\s*\S+\s*)?$/ ? "$_\n" : () } split /\n/, $_[0] }) }
 told_of("storages", "/etc/pve/storage.cfg", "nodes|shared|disable");
-told_of("resources", "/etc/pve/ha/resources.cfg", "group");
+told_of("resources", "/etc/pve/ha/resources.cfg", "group|state");
 told_of("groups", "/etc/pve/ha/groups.cfg", "nodes|restricted");
 told_of("rules", "/etc/pve/ha/rules.cfg", "affinity|disable|nodes|resources|strict");
 told_of("replication", "/etc/pve/replication.cfg", "disable|target");

@@ -269,7 +269,7 @@ public record Headroom(
             new java.util.TreeSet<>(guest.devices()).forEach(device -> wants.put("the device " + device, false));
             new java.util.TreeSet<>(guest.mappings())
                     .forEach(mapping -> wants.put("the mapping " + mapping, placement.hasMapping(node, mapping)));
-            wants.put("a place by HA's rules", placement.allows(node, guest) && bound(guest, room));
+            wants.put("a place by HA's rules", placement.allows(node, guest.id()) && bound(guest, room));
             return wants.entrySet().stream()
                     .filter(want -> !want.getValue())
                     .map(Map.Entry::getKey)

@@ -32,8 +32,8 @@ final class HighAvailabilityTest {
     }
 
     /** HA has never run, or nothing of it is configured. */
-    static final HighAvailability NOTHING =
-            new HighAvailability(Optional.empty(), java.util.Map.of(), java.util.List.of(), java.util.Map.of());
+    static final HighAvailability NOTHING = new HighAvailability(
+            Optional.empty(), java.util.Map.of(), java.util.List.of(), java.util.Map.of(), false, 0);
 
     @Test
     void theCrmsViewIsRead() {

@@ -12,6 +12,7 @@ import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.proxmox.ClusterFiles;
@@ -20,15 +21,16 @@ import holdfast.proxmox.GuestPlacement;
 import holdfast.proxmox.HighAvailability;
 import holdfast.proxmox.MemberLoad;
 import holdfast.proxmox.Membership;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -36,8 +38,8 @@ import java.util.TreeSet;
  * member reaches the guest's disks.
  */
 @CheckInfo(
-        title = "HA can fence each member and restart its guests elsewhere",
-        problem = "HA cannot fence a member, or cannot restart a guest elsewhere",
+        title = "HA is active and can restart its running guests on another member",
+        problem = "HA is not active, cannot fence a member, or cannot restart a guest",
         severity = Severity.HIGH,
         tags = {"availability"},
         references = {
@@ -47,29 +49,37 @@ import java.util.TreeSet;
         })
 public final class Fencing implements Check.OfCluster<Fencing.Facts> {
 
-    private static final String MOVE =
-            "move the disks to a shared storage, or replicate them (ZFS only); or take the guest out of HA: ha-manager remove vm:ID";
+    record Facts(Membership membership, MemberLoad load, ClusterFiles files) {}
 
-    record Facts(Membership membership, MemberLoad load, Reading<HighAvailability> agents) {}
+    /** A member that was read completely. */
+    private record View(
+            String node,
+            String name,
+            Facts facts,
+            List<GuestConfig> guests,
+            GuestPlacement placement,
+            HaStatus status) {
 
-    /** A member that told everything. */
-    private record View(String node, String name, Facts facts, List<GuestConfig> guests, GuestPlacement placement) {
-
-        /** Whether HA's agent guards guests there; one in maintenance, or that somebody disarmed, gives its watchdog up. */
+        /** Whether its LRM is active; one in maintenance mode releases its watchdog. */
         boolean guarded() {
-            return facts.agents() instanceof Reading.Known<HighAvailability>(var known)
-                    && new HighAvailability.Agent("active", "active")
-                            .equals(known.agents().get(name));
+            HighAvailability.Agent agent = status.ha().agents().get(name);
+            return agent != null
+                    && agent.mode().equals("active")
+                    && agent.state().equals("active");
         }
     }
 
+    private static final Probe<Facts> PROBE = Probe.both(
+            Membership.OF_COROSYNC,
+            Probe.both(
+                    ExpectedLines.of(MemberLoad.PROBE, "cluster.member-load", GuestPlacement.LINES),
+                    ClusterFiles.PROBE,
+                    Map::entry),
+            (membership, read) -> new Facts(membership, read.getKey(), read.getValue()));
+
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(
-                Membership.OF_COROSYNC,
-                Probe.both(MemberLoad.PROBE, ClusterFiles.PROBE, Map::entry),
-                (membership, read) ->
-                        new Facts(membership, read.getKey(), read.getValue().highAvailability()));
+        return PROBE;
     }
 
     @Override
@@ -83,35 +93,67 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
             }
         }
         if (views.isEmpty()) {
-            return unknown("no member could tell: %s", String.join("; ", unread));
+            return unknown("no member could be read: %s", String.join("; ", unread));
         }
         if (views.stream().allMatch(view -> view.placement().managed().isEmpty())) {
-            return notApplicable("HA looks after no guest");
+            return notApplicable("HA manages no guest");
         }
+        // A member without quorum shows an old status.
+        HaStatus status = views.stream()
+                .map(View::status)
+                .max(Comparator.comparingLong(one -> one.ha().timestamp()))
+                .orElseThrow();
         return open(views)
+                .or(() -> inactive(status, views))
                 .or(() -> armed(views))
-                .or(() -> stranded(views))
+                .or(() -> stranded(views, status.ha()))
+                .or(() -> Optional.of(status.unrecognized())
+                        .filter(lines -> !lines.isEmpty())
+                        .map(Verdict::unrecognized))
                 .orElseGet(() -> unread.isEmpty()
-                        ? pass(
-                                "every member has its watchdog open, and the disks of HA's guests are reached from another one")
+                        ? pass("HA is active, watchdog-mux runs, and each running HA guest can start on another member")
                         : unknown(
-                                "nothing is wrong for the others, but not asked could be %s",
+                                "no fault was found, but these members could not be read: %s",
                                 String.join("; ", unread)));
     }
 
     private static Reading<View> view(Member<Facts> member) {
         return member.reading()
-                .then(facts -> facts.agents()
-                        .then(agents -> facts.load()
-                                .guests()
-                                .then(guests -> facts.load()
-                                        .placement()
-                                        .then(placement -> Reading.known(new View(
+                .then(facts -> facts.load()
+                        .guests()
+                        .then(guests -> facts.load()
+                                .placement()
+                                .then(placement -> status(facts.files(), placement)
+                                        .then(status -> Reading.known(new View(
                                                 member.node(),
                                                 facts.membership().nodeName(),
                                                 facts,
                                                 guests,
-                                                placement))))));
+                                                placement,
+                                                status))))));
+    }
+
+    private static Reading<HaStatus> status(ClusterFiles files, GuestPlacement placement) {
+        return files.highAvailability()
+                .then(ha -> files.now().then(now -> Reading.known(new HaStatus(ha, placement.managed(), now))));
+    }
+
+    private static Optional<Verdict> inactive(HaStatus status, List<View> views) {
+        List<HaStatus.Fault> faults = status.faults();
+        return faults.stream()
+                .findFirst()
+                .map(first -> fail("%s%s", first.text(), Plural.moreClauses(faults.size(), 1))
+                        .expected(
+                                "an active HA manager, a running agent on each member, and no resource in error or frozen")
+                        .actual(first.text())
+                        .evidence(faults.stream().map(HaStatus.Fault::text).toList())
+                        .alsoEvidence(evidence(views))
+                        .remedy(Remedy.refused(
+                                "HA may have been stopped on purpose, and starting it can move or restart guests",
+                                faults.stream()
+                                        .map(HaStatus.Fault::advice)
+                                        .distinct()
+                                        .toArray(String[]::new))));
     }
 
     private static Optional<Verdict> open(List<View> views) {
@@ -154,23 +196,26 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                         "move its guests away before you restart anything there")));
     }
 
-    /** A guest whose disks no other member has is started nowhere: HA fences its node and then can only wait. */
-    private static Optional<Verdict> stranded(List<View> views) {
+    /** HA fences the node of such a guest, and then can only wait. */
+    private static Optional<Verdict> stranded(List<View> views, HighAvailability ha) {
+        Map<String, Set<String>> interfaces = new HashMap<>();
+        views.forEach(view -> interfaces.put(view.name(), view.facts().load().interfaces()));
         Set<String> names = new TreeSet<>();
         views.forEach(view -> names.addAll(view.facts().membership().memberNames()));
         Map<String, List<String>> bound = new LinkedHashMap<>();
         Set<String> steps = new LinkedHashSet<>();
         for (View view : views) {
+            Recovery recovery = new Recovery(view.placement(), ha, interfaces);
             for (GuestConfig guest : view.guests()) {
                 // The member that lacks the least shows what has to change.
                 Optional<Map<String, String>> least = names.stream()
                         .filter(name -> !name.equals(view.name()))
-                        .map(name -> lacking(view, guest, name))
+                        .map(name -> recovery.obstacles(guest, view.node(), name))
                         .min(Comparator.<Map<String, String>>comparingInt(Map::size)
-                                .thenComparing(lacking -> lacking.containsValue(MOVE)));
+                                .thenComparing(lacking -> lacking.containsValue(Recovery.MOVE)));
                 if (view.placement().managed().contains(guest.id())
                         && least.filter(Map::isEmpty).isEmpty()) {
-                    Map<String, String> lacking = least.orElse(Map.of("no other member", MOVE));
+                    Map<String, String> lacking = least.orElse(Map.of("no other member", Recovery.MOVE));
                     bound.computeIfAbsent(view.node(), node -> new ArrayList<>())
                             .add("%s (%s)".formatted(guest.id(), String.join(", ", lacking.keySet())));
                     steps.addAll(lacking.values());
@@ -183,41 +228,11 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
         List<String> all = bound.entrySet().stream()
                 .map(entry -> "%s on %s".formatted(String.join(", ", entry.getValue()), entry.getKey()))
                 .toList();
-        return Optional.of(fail(
-                        "HA could not restart these elsewhere, no other member has their disks: %s",
-                        String.join("; ", all))
-                .expected(
-                        "the disks of each of HA's guests on a storage that another member reaches, or replicated to one")
+        return Optional.of(fail("HA could not restart these guests on another member: %s", String.join("; ", all))
+                .expected("for each HA guest, another member with its disks, bridges and devices that HA's rules allow")
                 .actual(String.join("; ", all))
                 .evidence(evidence(views))
-                .remedy(Remedy.refused(
-                        "where a guest's disks lie is its owner's choice", steps.toArray(String[]::new))));
-    }
-
-    /** The volumes of a guest that another member cannot read, each with the advice for it. */
-    private static Map<String, String> lacking(View view, GuestConfig guest, String other) {
-        GuestPlacement placement = view.placement();
-        Map<String, String> lacking = new TreeMap<>();
-        for (String storage : guest.storages()) {
-            if (placement.reaches(other, guest, storage)) {
-                continue;
-            }
-            if (placement.replicates(other, guest, storage)) {
-                lacking.put(
-                        storage + ": no up-to-date replica",
-                        "check the replication jobs, on %s: pvesr status".formatted(view.node()));
-            } else {
-                lacking.put(storage, MOVE);
-            }
-        }
-        guest.images().forEach((drive, storage) -> {
-            if (!placement.shares(other, storage)) {
-                lacking.put(
-                        "ISO image in " + storage,
-                        "eject the ISO image, on %s: %s".formatted(view.node(), guest.eject(drive)));
-            }
-        });
-        return lacking;
+                .remedy(Remedy.refused("where a guest can run is its owner's choice", steps.toArray(String[]::new))));
     }
 
     private static List<String> evidence(List<View> views) {

@@ -4,12 +4,21 @@ import static holdfast.testkit.Answers.absent;
 import static holdfast.testkit.Answers.finished;
 import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.check.Severity;
+import holdfast.probe.Output;
+import holdfast.probe.Reading;
+import holdfast.proxmox.MemberLoad;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.RecordedMember;
+import holdfast.testkit.Transcripts;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class FencingTest {
 
@@ -19,14 +28,7 @@ final class FencingTest {
     /** A member of three whose HA agent is active, with a guest that runs there. */
     private static FakeSource member(String name, String managed, String watchdog, String disk, String replication) {
         return RecordedMember.of("quorate", name)
-                .answers(
-                        "cluster.files",
-                        absent("corosync.conf")
-                                + section("vmlist", "{\"version\": 1}\n")
-                                + absent("manager")
-                                + section("agents", name + "\t{\"mode\":\"active\",\"state\":\"active\"}\n")
-                                + section("authority", "", 2)
-                                + finished())
+                .answers("cluster.files", files("healthy", 0))
                 .answers(
                         "cluster.member-load",
                         section("ceph-running", "")
@@ -45,6 +47,45 @@ final class FencingTest {
                                 + finished());
     }
 
+    /** The status files of a genuine cluster, read this many seconds after the manager wrote its own. */
+    private static String files(String state, int age) {
+        List<String> json =
+                status(state).lines().filter(line -> line.startsWith("{")).toList();
+        long written = Long.parseLong(json.getFirst().replaceAll(".*\"timestamp\":(\\d+).*", "$1"));
+        return absent("corosync.conf")
+                + section("vmlist", "{\"version\": 1}\n")
+                + section("manager", json.getFirst())
+                + section("agents", "pve1\t%s\npve2\t%s\npve3\t%s\n".formatted(json.get(1), json.get(2), json.get(3)))
+                + section("now", Long.toString(written + age))
+                + section("authority", "", 2)
+                + finished();
+    }
+
+    private static String status(String state) {
+        return Transcripts.read("ha/%s.stdout".formatted(state));
+    }
+
+    private static CheckBench withStatus(String files) {
+        return bench(
+                new Fencing(),
+                member("pve1", MANAGED, "open\narmed\n", "nas", "").answers("cluster.files", files));
+    }
+
+    /** Three members; the edit applies to what pve1, where the guest runs, says of its load. */
+    private static CheckBench withLoad(String state, String before, String after) {
+        FakeSource[] members = Stream.of("pve1", "pve2", "pve3")
+                .map(name ->
+                        member(name, MANAGED, "open\narmed\n", "nas", "").answers("cluster.files", files(state, 0)))
+                .toArray(FakeSource[]::new);
+        String load = ((Reading.Known<Output>) members[0].output(
+                        MemberLoad.PROBE.commands().findFirst().orElseThrow()))
+                .value()
+                .stdout();
+        assertThat(load).contains(before);
+        members[0].answers("cluster.member-load", load.replace(before, after));
+        return bench(new Fencing(), members);
+    }
+
     private static CheckBench on(String watchdog, String disk, String replication) {
         return bench(
                 new Fencing(),
@@ -54,13 +95,15 @@ final class FencingTest {
 
     @Test
     void anArmedWatchdogAndDisksThatOthersReachPass() {
-        on("open\narmed\n", "nas", "").passes().neverPassesUnread();
+        on("open\narmed\n", "nas", "").passes().neverPassesUnread().detectsMutations();
         on("open\narmed\n", "tank", "local: 100-0\n\ttarget pve3\n").passes();
     }
 
     @Test
     void withoutGuestsUnderHaThereIsNothingToFence() {
-        bench(new Fencing(), member("pve1", "", "", "local-lvm", "")).skips("HA looks after no guest");
+        bench(new Fencing(), member("pve1", "", "", "local-lvm", "")).skips("HA manages no guest");
+        bench(new Fencing(), member("pve1", "vm: 100\n\tstate ignored\n", "", "local-lvm", ""))
+                .skips("HA manages no guest");
     }
 
     @Test
@@ -72,24 +115,69 @@ final class FencingTest {
         on("open\n", "nas", "").fails("HA's agent guards guests on pve1, and no watchdog is armed there");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "healthy, lrm pve3 (idle, ",
+        "maintenance, lrm pve3 (maintenance mode, ",
+        "disarmed, fencing disarmed, HA is disarmed",
+        "daemons-stopped, lrm pve1 (restart mode, the HA agent (LRM) of pve1 is not running"
+    })
+    void resultAgreesWithHaManagerStatus(String state, String printed, String fault) {
+        assertThat(status(state)).contains(printed);
+        if (fault == null) {
+            withStatus(files(state, 0)).passes();
+        } else {
+            withStatus(files(state, 0)).fails(fault);
+        }
+    }
+
     @Test
-    void anAgentThatWasDisarmedNeedsNoWatchdog() {
-        FakeSource disarmed = member("pve1", MANAGED, "open\n", "nas", "")
-                .answers(
-                        "cluster.files",
-                        absent("corosync.conf")
-                                + section("vmlist", "{\"version\": 1}\n")
-                                + absent("manager")
-                                + section("agents", "pve1\t{\"mode\":\"disarm\",\"state\":\"active\"}\n")
-                                + section("authority", "", 2)
-                                + finished());
-        bench(new Fencing(), disarmed).passes();
+    void oldStatusMeansThatHaIsDead() {
+        withStatus(files("healthy", 30)).passes();
+        withStatus(files("healthy", 31)).fails("no HA manager (CRM) is active").showing("LRM) of pve2 is not running");
+    }
+
+    @Test
+    void agentWithoutItsLockGuardsNothing() {
+        withStatus(files("healthy", 0).replace("\"state\":\"active\"", "\"state\":\"wait_for_agent_lock\""))
+                .fails("of pve1 does not hold its lock");
+    }
+
+    @Test
+    void resourceInErrorFailsAndAnUnknownStateIsUnknown() {
+        String healthy = files("healthy", 0);
+        withStatus(healthy.replace("started", "error")).fails("vm:100 on pve1 is in HA state error");
+        withStatus(healthy.replace("started", "paused")).doesNotRecognize("vm:100 is 'paused'");
+    }
+
+    @Test
+    void rulesBridgesAndDevicesCanBindAGuestToItsNode() {
+        String pin = "node-affinity: pin\n\tnodes %s\n\tresources vm:100\n\tstrict 1\n";
+        withLoad("healthy", absent("rules"), section("rules", pin.formatted("pve1")))
+                .fails("vm:100 (HA rule or group)");
+        withLoad("healthy", absent("rules"), section("rules", pin.formatted("pve1,pve3")))
+                .passes();
+        withLoad("maintenance", absent("rules"), section("rules", pin.formatted("pve1,pve3")))
+                .fails("vm:100");
+        withLoad(
+                        "healthy",
+                        absent("rules"),
+                        section(
+                                "rules",
+                                pin.formatted("pve1,pve2")
+                                        + "\nresource-affinity: apart\n\taffinity negative\n\tresources vm:100,vm:200\n"))
+                .fails("vm:100 (HA rule or group)");
+        withLoad("healthy", "scsi0:", "net0: virtio=0,bridge=vmbr7\nscsi0:").fails("vm:100 (bridge vmbr7)");
+        withLoad("healthy", "scsi0:", "hostpci0: mapping=gpu\nscsi0:").fails("vm:100 (mapping gpu)");
+        withLoad("healthy", "scsi0:", "usb0: host=1-2\nscsi0:").fails("vm:100 (local device usb0)");
+        withLoad("healthy", absent("rules"), section("rules", "zone-affinity: a\n"))
+                .doesNotRecognize("zone-affinity");
     }
 
     @Test
     void aGuestOnALocalDiskCanBeRestartedNowhere() {
         on("open\narmed\n", "local-lvm", "")
-                .fails("no other member has their disks: vm:100 (local-lvm) on pve1")
+                .fails("on another member: vm:100 (local-lvm) on pve1")
                 .refusesToMend("its owner's choice");
         on("open\narmed\n", "tank", "local: 101-0\n\ttarget pve3\n").fails("vm:100 (tank) on pve1");
     }

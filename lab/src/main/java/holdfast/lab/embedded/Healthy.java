@@ -206,7 +206,7 @@ final class Healthy {
                 node.file(
                         folder + "/lrm_status",
                         "{\"mode\":\"active\",\"results\":{},\"state\":\"%s\",\"timestamp\":%d}"
-                                .formatted(i == 1 ? "active" : "wait_for_agent_lock", now));
+                                .formatted(i == 1 ? "active" : "wait_for_agent_lock", now + HA_FRESH_SECONDS));
             }
         }
         node.file("/etc/pve/.vmlist", "{\n\"version\": 3,\n\"ids\": {\n" + guests + "}\n\n}\n")
@@ -219,9 +219,12 @@ final class Healthy {
                     .file(
                             "/etc/pve/ha/manager_status",
                             "{\"master_node\":\"%s\",\"node_status\":{%s},\"service_status\":{\"vm:100\":{\"node\":\"%s\",\"running\":1,\"state\":\"started\",\"uid\":\"qbTyUnkiHRdoZuhlDZKlyQ\"}},\"timestamp\":%d}"
-                                    .formatted(group.node(1), online, group.node(1), now));
+                                    .formatted(group.node(1), online, group.node(1), now + HA_FRESH_SECONDS));
         }
     }
+
+    /** Nothing refreshes HA's status files here, so their timestamps are in the future. */
+    private static final long HA_FRESH_SECONDS = 86_400;
 
     private static String rootFromPeers(int size) {
         String peers = IntStream.rangeClosed(1, size)
