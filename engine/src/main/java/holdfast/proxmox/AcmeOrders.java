@@ -16,8 +16,9 @@ import java.util.Optional;
  * @param timer what starts {@code pveupdate} once a day
  * @param next when it does so next, as systemd says it; empty when it does not
  * @param last the last order, the first one or a renewal; empty where there was none, or none that Proxmox VE remembers
+ * @param missing the configured ACME plugins and account that do not exist
  */
-public record AcmeOrders(ServiceUnit timer, String next, Optional<Order> last) {
+public record AcmeOrders(ServiceUnit timer, String next, Optional<Order> last, List<String> missing) {
 
     /**
      * A task that orders a certificate.
@@ -51,27 +52,29 @@ public record AcmeOrders(ServiceUnit timer, String next, Optional<Order> last) {
             return Reading.known(Optional.empty());
         }
         return sections.text("timer")
-                .then(timer -> sections.text("order").then(order -> {
-                    Map<String, String> values = new HashMap<>();
-                    timer.lines()
-                            .map(line -> line.split("=", 2))
-                            .filter(pair -> pair.length == 2)
-                            .forEach(pair -> values.put(pair[0], pair[1].strip()));
-                    if (!values.containsKey("ActiveState")) {
-                        return Reading.unknown("systemd says nothing of pve-daily-update.timer");
-                    }
-                    return Reading.known(Optional.of(new AcmeOrders(
-                            new ServiceUnit(
-                                    "pve-daily-update.timer",
-                                    values.getOrDefault("LoadState", ""),
-                                    values.getOrDefault("ActiveState", ""),
-                                    values.getOrDefault("UnitFileState", ""),
-                                    sections.section("wanted")
-                                            .filter(Sections.Section::ok)
-                                            .isPresent()),
-                            values.getOrDefault("NextElapseUSecRealtime", ""),
-                            order(order.lines().toList()))));
-                }));
+                .then(timer -> sections.text("order")
+                        .then(order -> sections.text("missing").then(missing -> {
+                            Map<String, String> values = new HashMap<>();
+                            timer.lines()
+                                    .map(line -> line.split("=", 2))
+                                    .filter(pair -> pair.length == 2)
+                                    .forEach(pair -> values.put(pair[0], pair[1].strip()));
+                            if (!values.containsKey("ActiveState")) {
+                                return Reading.unknown("systemd says nothing of pve-daily-update.timer");
+                            }
+                            return Reading.known(Optional.of(new AcmeOrders(
+                                    new ServiceUnit(
+                                            "pve-daily-update.timer",
+                                            values.getOrDefault("LoadState", ""),
+                                            values.getOrDefault("ActiveState", ""),
+                                            values.getOrDefault("UnitFileState", ""),
+                                            sections.section("wanted")
+                                                    .filter(Sections.Section::ok)
+                                                    .isPresent()),
+                                    values.getOrDefault("NextElapseUSecRealtime", ""),
+                                    order(order.lines().toList()),
+                                    missing.lines().toList())));
+                        })));
     }
 
     private static Optional<Order> order(List<String> lines) {

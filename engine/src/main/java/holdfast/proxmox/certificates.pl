@@ -2,7 +2,8 @@
 mounted();
 my $folder = readlink "/etc/pve/local";
 section("local", $folder, defined $folder ? 0 : 1);
-my $acme = (slurp("/etc/pve/local/config") // "") =~ /^(?:acme:.*domains=|acmedomain[0-9]+:)/m;
+my $config = needed("/etc/pve/local/config");
+my $acme = $config =~ /^(?:acme:.*domains=|acmedomain[0-9]+:)/m;
 section("acme", "", $acme ? 0 : 1);
 contents("pve-ssl.pem", "/etc/pve/local/pve-ssl.pem", \&certificates);
 contents("pveproxy-ssl.pem", "/etc/pve/local/pveproxy-ssl.pem", \&certificates);
@@ -13,6 +14,11 @@ if ($acme) {
     local $patience = 3;
     told("timer", "systemctl", "show", "-p", "LoadState,ActiveState,UnitFileState,NextElapseUSecRealtime", "pve-daily-update.timer");
     section("wanted", "", -l "/etc/systemd/system/timers.target.wants/pve-daily-update.timer" ? 0 : 1);
+    # Without these, a renewal ends before it starts a task (pve-manager, PVE/NodeConfig.pm, get_acme_conf).
+    my %plugins = map { $_ => 1 } "standalone", needed("/etc/pve/priv/acme/plugins.cfg") =~ /^[a-z]+:\s*(\S+)\s*$/mg;
+    my $account = $config =~ /^acme:.*\baccount=([\w.-]+)/m ? $1 : "default";
+    section("missing", join "", (map { "plugin $_\n" } grep { !$plugins{$_} } $config =~ /^acmedomain\d+:.*\bplugin=([\w.-]+)/mg),
+        -e "/etc/pve/priv/acme/$account" ? () : "account $account\n");
     my ($started, $task, $ended, $unread) = ("", "", "");
     for my $list (map { "/var/log/pve/tasks/$_" } "index.1", "index", "active") {
         next unless -e $list;

@@ -17,6 +17,7 @@ import holdfast.probe.Reading;
 import holdfast.proxmox.AcmeOrders;
 import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Certificates.Certificate;
+import holdfast.text.Clean;
 import holdfast.text.Shell;
 import holdfast.text.VolatileText;
 import java.time.Duration;
@@ -27,7 +28,7 @@ import java.util.Optional;
 
 /** A certificate from an ACME service is renewed by itself: its timer runs, and the last order ended well. */
 @CheckInfo(
-        title = "The renewal of the ACME certificate works",
+        title = "ACME certificate renewal is set up and not overdue",
         problem = "The ACME certificate will not be renewed",
         severity = Severity.MEDIUM,
         tags = {"tls"},
@@ -97,6 +98,20 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                     .filter(order -> order.started().isAfter(certificate.notBefore()))
                     .isPresent() ->
                 failed(facts, certificate, orders, orders.last().get());
+            case Reading.Known<Certificate>(var certificate)
+            when !orders.missing().isEmpty() ->
+                notStarted(
+                        "the ACME %s does not exist, so no renewal can start"
+                                .formatted(Clean.line(orders.missing().getFirst(), 100)),
+                        facts,
+                        orders);
+            case Reading.Known<Certificate>(var certificate)
+            when isOverdue(certificate, orders, facts.now()) ->
+                notStarted(
+                        "the certificate has %s days left, and has not been renewed"
+                                .formatted(days(certificate, facts)),
+                        facts,
+                        orders);
             case Reading.Known<Certificate>(var certificate) ->
                 pass(
                         "pve-daily-update.timer looks every day whether the certificate has to be renewed; %s days left",
@@ -110,6 +125,28 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
         return facts.orders().filter(orders -> runs(orders.timer())).isPresent()
                 ? pass("pve-daily-update.timer is active and enabled")
                 : judge(facts, policy);
+    }
+
+    /** The daily timer has had two days to replace a certificate that is due, and no order is running. */
+    private static boolean isOverdue(Certificate certificate, AcmeOrders orders, Instant now) {
+        Instant earlier = now.minus(Duration.ofDays(2));
+        return certificate.daysLeft(earlier) < Reissue.ACME_DAYS
+                && certificate.notBefore().isBefore(earlier)
+                && orders.last()
+                        .filter(order ->
+                                order.ended().isEmpty() && order.started().isAfter(earlier))
+                        .isEmpty();
+    }
+
+    private static Verdict notStarted(String problem, Facts facts, AcmeOrders orders) {
+        return fail("%s", problem)
+                .expected("a renewal when %d days are left".formatted(Reissue.ACME_DAYS))
+                .actual("no renewal")
+                .evidence(evidence(facts, orders))
+                .remedy(Remedy.refused(
+                        "the ACME account and plugins need credentials that holdfast does not have",
+                        "find the error: journalctl -u pve-daily-update.service",
+                        "when it is fixed: pvenode acme cert renew --force 1"));
     }
 
     private static boolean runs(ServiceUnit timer) {

@@ -135,6 +135,13 @@ final class CertificateNode {
         return this;
     }
 
+    private String missing = "";
+
+    CertificateNode lacking(String accountOrPlugin) {
+        missing = accountOrPlugin;
+        return this;
+    }
+
     FakeSource source() {
         ApiAnswer api = new ApiAnswer().listeners(listeners).serves(served);
         return new FakeSource()
@@ -142,7 +149,12 @@ final class CertificateNode {
                         "proxmox.certificates",
                         section("local", local)
                                 + section("acme", "", acme ? 0 : 1)
-                                + (acme ? timer + section("wanted", "") + section("order", order) : "")
+                                + (acme
+                                        ? timer
+                                                + section("wanted", "")
+                                                + section("missing", missing)
+                                                + section("order", order)
+                                        : "")
                                 + nodeSection
                                 + custom
                                 + authority

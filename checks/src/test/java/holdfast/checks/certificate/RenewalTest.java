@@ -29,7 +29,8 @@ final class RenewalTest {
     void aTimerThatRunsAndAnOrderThatEndedWellPass() {
         on(node())
                 .passes("looks every day whether the certificate has to be renewed; 40 days left")
-                .neverPassesUnread();
+                .neverPassesUnread()
+                .detectsMutations();
         on(node().ordered(50, "WARNINGS: 1")).passes();
         on(node().ordered(0, "")).passes();
     }
@@ -93,5 +94,17 @@ final class RenewalTest {
     @Test
     void withoutAnAnswerNothingCanBeTold() {
         on(node().withoutSystemd()).cannotTell("not been booted with systemd");
+    }
+
+    @Test
+    void missingPluginFailsAtOnce() {
+        on(node().lacking("plugin gone")).fails("the ACME plugin gone does not exist");
+    }
+
+    @Test
+    void overdueRenewalFailsWithoutAFailedTask() {
+        on(node().custom(Pem.lasting(Duration.ofDays(90), in(29)))).passes();
+        on(node().custom(Pem.lasting(Duration.ofDays(90), in(27)))).fails("27 days left, and has not been renewed");
+        on(node().custom(Pem.lasting(Duration.ofDays(6), in(5)))).passes();
     }
 }
