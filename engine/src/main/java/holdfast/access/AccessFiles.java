@@ -197,6 +197,9 @@ public record AccessFiles(
                 digests.put(matcher.group(2), matcher.group(1));
             }
         }
+        if (digests.isEmpty()) {
+            throw new IllegalArgumentException("the digests of the access files are missing");
+        }
         return digests;
     }
 

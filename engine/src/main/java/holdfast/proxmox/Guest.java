@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A virtual machine or container and the node whose it is, from {@code /etc/pve/.vmlist} (pve-cluster, src/pmxcfs/status.c).
@@ -27,7 +28,11 @@ public record Guest(int id, String node, String type) {
      */
     public static List<Guest> list(String vmlist) {
         List<Guest> guests = new ArrayList<>();
-        PmxcfsJson.object("/etc/pve/.vmlist", vmlist).get("ids").ifPresent(ids -> {
+        Value.Mapping list = PmxcfsJson.object("/etc/pve/.vmlist", vmlist);
+        if (!Set.of("version", "ids").containsAll(list.entries().keySet())) {
+            throw new IllegalArgumentException("/etc/pve/.vmlist has an unknown key");
+        }
+        list.get("ids").ifPresent(ids -> {
             if (!(ids instanceof Value.Mapping mapping)) {
                 throw new IllegalArgumentException("the guests of /etc/pve/.vmlist are no JSON object");
             }

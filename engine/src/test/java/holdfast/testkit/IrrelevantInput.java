@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * A declaration that part of a probe's output cannot change the result of some checks. CONTRIBUTING.md describes the files.
  *
- * @param checks globs; one that starts with {@code -} excludes
+ * @param checks globs; one that starts with {@code -} excludes, one that ends with {@code :skip} applies where the check is skipped
  * @param places globs for {@code PROBE/SECTION}
  * @param line searched for in the mutated line
  */
@@ -24,8 +24,10 @@ record IrrelevantInput(List<String> checks, List<String> places, List<String> ki
 
     static final List<IrrelevantInput> ALL = read();
 
-    boolean concerns(String check) {
-        return checks.stream().anyMatch(glob -> Glob.matches(glob, check))
+    boolean concerns(String check, boolean isSkipped) {
+        return checks.stream()
+                        .anyMatch(
+                                glob -> Glob.matches(glob, check) || (isSkipped && Glob.matches(glob, check + ":skip")))
                 && checks.stream().noneMatch(glob -> glob.startsWith("-") && Glob.matches(glob.substring(1), check));
     }
 

@@ -43,7 +43,8 @@ record Mutation(Kind kind, String section, String line, String before, String af
     /** Also changes another member's output, where it has the same part. */
     String apply(String output) {
         int at = output.indexOf(before);
-        return at < 0 ? output : output.substring(0, at) + after + output.substring(at + before.length());
+        String rest = kind == Kind.CUT || at < 0 ? "" : output.substring(at + before.length());
+        return at < 0 ? output : output.substring(0, at) + after + rest;
     }
 
     static List<Mutation> of(String output) {
@@ -54,8 +55,8 @@ record Mutation(Kind kind, String section, String line, String before, String af
             String head = "#: %s\n".formatted(name);
             mutate(name, head, section.group(2), "#= " + section.group(3), all);
             all.add(new Mutation(Kind.FAILED, name, "", section.group(), head + WORD + "\n#= 1"));
-            all.add(new Mutation(Kind.CUT, name, "", output, output.substring(0, section.start())));
-            all.add(new Mutation(Kind.CUT, name, "", output, output.substring(0, section.end(2))));
+            all.add(new Mutation(Kind.CUT, name, "", head, ""));
+            all.add(new Mutation(Kind.CUT, name, "", head, head + section.group(2)));
         }
         if (all.isEmpty()) {
             mutate("", "", output, "", all);
@@ -76,7 +77,7 @@ record Mutation(Kind kind, String section, String line, String before, String af
                 name,
                 extra,
                 whole,
-                head + (body.stripTrailing() + "\n" + extra).stripLeading() + "\n" + tail));
+                head + (body.stripTrailing() + "\n" + extra).stripLeading() + "\n" + tail.replace("44", "0")));
         if (!body.isBlank()) {
             all.add(new Mutation(Kind.EMPTY, name, "", whole, head + tail));
         }

@@ -50,12 +50,13 @@ public final class Mutator {
     private void run(List<? extends Check<?>> checks) {
         Map<ProbeCommand, List<Subject>> readers = new LinkedHashMap<>();
         for (Check<?> check : checks) {
+            boolean isSkipped = CheckBench.evaluator(check, policy).apply(members) instanceof Verdict.NotApplicable;
             Subject subject = new Subject(
                     check,
                     check.probe(policy),
                     CheckBench.evaluator(check, policy),
                     IrrelevantInput.ALL.stream()
-                            .filter(input -> input.concerns(check.id()))
+                            .filter(input -> input.concerns(check.id(), isSkipped))
                             .toList());
             if (passes(subject, members)) {
                 subject.probe()

@@ -76,12 +76,14 @@ record Fail2banState(
             "host.fail2ban",
             Map.of(
                     "unit",
-                    "LoadState=(?:loaded|not-found|masked)|ActiveState=[a-z]+|Linked=yes"
+                    "LoadState=(?:loaded|not-found|masked)|ActiveState=(?:active|inactive|failed)|Linked=yes"
                             + "|UnitFileState=(?:enabled|disabled|masked|static|generated|)",
                     "managed",
                     "yes",
                     "outdated",
                     "/\\S+",
+                    "running",
+                    "\\S+(?:\\t.*)?",
                     "ssh-ports",
                     "[0-9 ]+"));
 

@@ -21,7 +21,8 @@ final class ApprovedListTest {
         amongPeople(new ApprovedList(), "user:dan@pve:1:0::::::\nacl:1:/vms:alice@pve:PVEVMUser:\n")
                 .under(LIST)
                 .passes("5 users, 1 token and 1 ACL entry are as the access list has them")
-                .neverPassesUnread();
+                .neverPassesUnread()
+                .detectsMutations();
         amongPeople(new ApprovedList(), "").skips("the policy has no access list for this cluster");
     }
 

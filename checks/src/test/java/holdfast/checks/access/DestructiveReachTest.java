@@ -26,7 +26,8 @@ final class DestructiveReachTest {
         bench(new DestructiveReach(), wellKept().source())
                 .under(SomeAccess.POLICY)
                 .passes("only the named administrators can")
-                .neverPassesUnread();
+                .neverPassesUnread()
+                .detectsMutations();
     }
 
     @Test

@@ -43,7 +43,8 @@ final class RealmEncryptionTest {
                                 .realms("ad: corp\n\tserver1 ad.example.org\n\tmode ldaps\n\tverify 1\n")
                                 .source())
                 .passes("corp: ldaps, verified")
-                .neverPassesUnread();
+                .neverPassesUnread()
+                .detectsMutations();
         bench(new RealmEncryption(), alice("").source()).skips("no realm asks a directory server");
     }
 }

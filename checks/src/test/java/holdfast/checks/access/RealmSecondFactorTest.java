@@ -23,7 +23,8 @@ final class RealmSecondFactorTest {
                         alice("").realms("pve: pve\n\ttfa type=oath\n").source())
                 .under(policy)
                 .passes("pve demands oath")
-                .neverPassesUnread();
+                .neverPassesUnread()
+                .detectsMutations();
         bench(new RealmSecondFactor(), alice("").source())
                 .under("access: { enforced_realms: [corp] }")
                 .skips("there is no realm corp");

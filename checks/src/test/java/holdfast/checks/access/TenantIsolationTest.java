@@ -33,7 +33,8 @@ final class TenantIsolationTest {
         bench(new TenantIsolation(), red("").source())
                 .under(TENANTS)
                 .passes("2 users and tokens of 1 tenant: no right reaches outside")
-                .neverPassesUnread();
+                .neverPassesUnread()
+                .detectsMutations();
     }
 
     @Test

@@ -55,6 +55,11 @@ final class WebauthnTest {
         webauthn(setting, name).passes("among the names that the members' certificates are for");
     }
 
+    @Test
+    void unrecognizedInputIsNoPass() {
+        webauthn("id=example.org", "pve1.example.org").detectsMutations();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "'id=pve.example.org,origin=https://pve.example.org:8006', no member serves a certificate for pve.example.org",

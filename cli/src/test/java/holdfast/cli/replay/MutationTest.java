@@ -1,13 +1,19 @@
 package holdfast.cli.replay;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+
 import holdfast.check.Check;
 import holdfast.checks.Catalogue;
 import holdfast.policy.Policies;
 import holdfast.probe.Output;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Mutator;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,6 +29,27 @@ final class MutationTest {
                 .toList();
 
         Mutator.assertDetected(checks, sources(recording), Policies.builtIn().base());
+    }
+
+    @Test
+    void checkThatPassesOnNoRecordingIsMutatedInItsOwnTest(@TempDir Path directory) {
+        List<String> passed = Replay.of(Replay.PVE9, directory)
+                .run("scan", "--format", "json")
+                .with("pass");
+
+        assertThat(Catalogue.ALL)
+                .filteredOn(check -> passed.stream().noneMatch(result -> result.endsWith(" " + check.id())))
+                .allSatisfy(check -> assertThat(Path.of(
+                                "../checks/src/test/java",
+                                check.getClass().getName().replace('.', '/') + "Test.java"))
+                        .as(check.id())
+                        .matches(
+                                file -> read(file).contains(".detectsMutations()"),
+                                "calls CheckBench.detectsMutations"));
+    }
+
+    private static String read(Path file) {
+        return contentOf(file.toFile());
     }
 
     private static List<FakeSource> sources(Recording recording) {
