@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 final class Settings {
 
     private static final String METHOD =
-            "(publickey|password|keyboard-interactive(:\\w+)?|hostbased|gssapi-with-mic|gssapi-keyex|none)";
+            "(publickey|password|keyboard-interactive(:\\w+)?|hostbased|gssapi-with-mic|gssapi-keyex)";
 
     /** The lines whose meaning the checks know. */
     private static final Pattern KNOWN = Pattern.compile(String.join(

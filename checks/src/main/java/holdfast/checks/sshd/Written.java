@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 record Written(String main, List<Line> lines, Optional<Line> include, List<Line> matches) {
 
     /** The criteria that the probe finds a caller for. */
-    private static final Pattern CRITERIA =
-            Pattern.compile("(?i)all|(?:(?:user|group|host|address|localaddress|localport)[\\s=]+\\S+\\s*+)++");
+    private static final Pattern CRITERIA = Pattern.compile(
+            "(?i)all|invalid-user|(?:(?:user|group|host|address|localaddress|localport)[\\s=]+\\S+\\s*+)++");
 
     Written {
         lines = List.copyOf(lines);
@@ -32,10 +32,11 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
         return !matches.isEmpty();
     }
 
-    /** Match blocks that sshd was not asked about, such as those for a routing domain. */
+    /** Match blocks with a relevant setting that sshd was not asked about, such as those for a routing domain. */
     List<String> unrecognized() {
         return matches.stream()
                 .filter(line -> !CRITERIA.matcher(line.value()).matches())
+                .filter(block -> lines.stream().anyMatch(line -> line.match().equals(block.value())))
                 .map(line -> "%s: Match %s".formatted(line.place(), line.value()))
                 .toList();
     }

@@ -57,7 +57,8 @@ sub walk {
         $key =~ s/^"//;
         $key =~ s/[ \t="].*//s;
         $after_match ||= $key eq "match";
-        $keys_in_match ||= $after_match && $key =~ /^(?:authorizedkeys(?:file|command)|trustedusercakeys)$/;
+        # The value may contain a password.
+        $keys_in_match = push @written, [$file, $number, $key] if $after_match && $key =~ /^(?:authorizedkeys(?:file|command)|trustedusercakeys)$/;
         $quoted_key_files ||= $key eq "authorizedkeysfile" && $line =~ /["'\\]/;
         next unless $key =~ /^(?:$keywords|$algorithms|match|include)$/;
         $line =~ s/^"?[A-Za-z0-9]+"?[ \t]*=?[ \t]*//;

@@ -22,6 +22,7 @@ final class MaxAuthTriesTest {
                         new SshdNode()
                                 .matched("10.9.9.9")
                                 .line("/etc/ssh/sshd_config", 9, "match RDomain vrf1")
+                                .line("/etc/ssh/sshd_config", 10, "maxauthtries 20")
                                 .source())
                 .doesNotRecognize("/etc/ssh/sshd_config:9: Match RDomain vrf1");
     }

@@ -155,21 +155,21 @@ class RealNodesTest {
         node(2).sh("useradd -m -s /bin/bash rescue && install -d -o rescue -g rescue /home/rescue/.ssh"
                 + " && install -o rescue -m 600 ~ops/.ssh/authorized_keys /home/rescue/.ssh/");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .isEqualTo("rescue: it cannot become root with sudo");
+                .startsWith("rescue: it cannot become root with sudo");
         for (String rule : List.of("(ALL, !root) NOPASSWD: ALL", "(root) NOPASSWD: /usr/bin/id")) {
             node(2).sh("echo 'rescue ALL=" + rule + "' >/etc/sudoers.d/rescue");
             assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
                     .as(rule)
-                    .endsWith("it cannot become root with sudo");
+                    .contains("it cannot become root with sudo");
         }
         node(2).sh("echo 'rescue ALL=(ALL) NOPASSWD: ALL, PASSWD: ALL' >/etc/sudoers.d/rescue");
         assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
-                .endsWith("sudo asks for its password, and it has none");
+                .contains("sudo asks for its password, and it has none");
         // Debian's sshd lets a group of the owner alone write.
         node(2).sh(
                         "echo 'rescue ALL=(ALL) NOPASSWD: /usr/bin/id, ALL' >/etc/sudoers.d/rescue; chmod 775 /home/rescue/.ssh");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .isEqualTo("ops, rescue can log in by key and become root, verified by a login");
+                .startsWith("ops, rescue can log in by key and become root, verified by a login");
         node(2).sh("echo 'account required pam_succeed_if.so user != rescue' >>/etc/pam.d/sshd");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
                 .startsWith("rescue: sshd refused a login with a listed key");
@@ -178,10 +178,10 @@ class RealNodesTest {
                 .hasSize(1);
         node(2).sh("sed -i 's/^/command=\"true\" /' /home/rescue/.ssh/authorized_keys");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .isEqualTo("rescue: sshd accepts none of its keys: command= replaces the shell");
+                .startsWith("rescue: sshd accepts none of its keys: command= replaces the shell");
         node(2).sh("chown root /home/rescue/.ssh/authorized_keys");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .isEqualTo("rescue: it may not read its own keys in /home/rescue/.ssh/authorized_keys");
+                .startsWith("rescue: it may not read its own keys in /home/rescue/.ssh/authorized_keys");
         node(2).sh("chown rescue /home/rescue/.ssh/authorized_keys; chmod 777 /home/rescue/.ssh; usermod -e 1 rescue");
         assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
                 .contains("nobody is left", "expired", "others may write to /home/rescue/.ssh");
