@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** An account that may nothing still logs in, and sees who and what there is. */
 @CheckInfo(
-        title = "Every enabled user has a right",
+        title = "Every user that can log in has a permission",
         problem = "An enabled user has no right",
         severity = Severity.LOW,
         tags = {"accounts", "hygiene"},

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 
 /** What root@pam does is nobody's: a name of one's own tells who it was. */
 @CheckInfo(
-        title = "root@pam is not used for daily work",
+        title = "root@pam is not used for daily work in the web interface or API",
         problem = "root@pam is used for daily work",
         severity = Severity.LOW,
         tags = {"accounts"},

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 
 /** A script that logs in has a password in it, which can do all that its user can, and cannot be taken from it alone. */
 @CheckInfo(
-        title = "Scripts use API tokens, not passwords",
+        title = "The API log shows no repeated password logins by scripts",
         problem = "A script logs in with a password",
         severity = Severity.MEDIUM,
         tags = {"accounts", "tokens"},

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 
 /** A telephone that is lost takes the second factor along: then recovery keys help, or another administrator. */
 @CheckInfo(
-        title = "No administrator is shut out by a lost second factor",
+        title = "A lost second factor does not lock out the only administrator",
         problem = "An administrator has too few recovery keys",
         severity = Severity.MEDIUM,
         tags = {"second-factor", "availability"},

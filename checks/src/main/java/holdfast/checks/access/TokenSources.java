@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
 
 /** A token works from wherever its secret is: one that was stolen is used from somewhere else. */
 @CheckInfo(
-        title = "API tokens are used from where they belong",
+        title = "The API log shows tokens only from their expected addresses",
         problem = "An API token is used from somewhere else",
         severity = Severity.MEDIUM,
         tags = {"tokens"},

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 
 /** A browser uses a key only on the name that it was made for, and only over a certificate that it trusts for that name. */
 @CheckInfo(
-        title = "WebAuthn fits the name that the web interface is served under",
+        title = "The WebAuthn settings match the members' certificates",
         problem = "WebAuthn does not work under the name of the web interface",
         severity = Severity.MEDIUM,
         tags = {"second-factor", "tls"},

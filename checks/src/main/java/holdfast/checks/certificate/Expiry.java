@@ -23,7 +23,7 @@ import java.util.Optional;
 
 /** Every certificate that the node uses can be read and stays valid for longer than the policy's limits. */
 @CheckInfo(
-        title = "No certificate has expired or expires soon",
+        title = "No API or cluster CA certificate has expired or expires soon",
         problem = "A certificate has expired, expires soon or cannot be used",
         severity = Severity.HIGH,
         tags = {"tls"},

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /** Every link between members that are there works, and each member has as many of them as the policy wants. */
 @CheckInfo(
-        title = "All corosync links between the members are up",
+        title = "All corosync links between the online members are up",
         problem = "A corosync link between members is down or missing",
         severity = Severity.HIGH,
         tags = {"availability"},

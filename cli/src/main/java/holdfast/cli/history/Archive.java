@@ -29,7 +29,7 @@ public final class Archive implements AutoCloseable {
     private boolean broken;
     private boolean incomplete;
 
-    /** @param counted whether somebody relies on it, so that a run which cannot be stored is a failure */
+    /** @param counted whether the caller relies on it, so that a run which cannot be stored is a failure */
     private Archive(Optional<Store> store, Notices notices, boolean counted) {
         this.store = store;
         this.notices = notices;
@@ -96,7 +96,7 @@ public final class Archive implements AutoCloseable {
         return store.orElseThrow(() -> new UsageError("there is no store"));
     }
 
-    /** Whether a run that somebody relies on finding here could not be stored, or lacks what its shards should have told. */
+    /** Whether a run that has to be stored could not be stored, or lacks what its shards should have told. */
     public boolean broken() {
         return incomplete || (counted && broken);
     }

@@ -49,7 +49,7 @@ public final class RunLookup {
     }
 
     /**
-     * The run that somebody means.
+     * The run that this name refers to.
      *
      * @param wanted {@code last}, {@code approved}, an id or the beginning of one, or a JSON report
      * @param series the runs that last and approved are looked for among
@@ -97,7 +97,7 @@ public final class RunLookup {
     }
 
     /**
-     * The run that somebody wants to compare a run with: {@code last} is the scan before it, {@code approved} the
+     * The run to compare with: {@code last} is the scan before it, {@code approved} the
      * approved run of its series.
      */
     public Former comparedWith(String wanted, Run run) {
@@ -171,13 +171,13 @@ public final class RunLookup {
         }
     }
 
-    /** Whether somebody means a JSON report, and no stored run. */
+    /** Whether the name refers to a JSON report instead of a stored run. */
     public static boolean isFile(String wanted) {
         return wanted.contains("/") || wanted.endsWith(".json");
     }
 
     /**
-     * The run that somebody means, whatever series it is of.
+     * The run that this name refers to, in any series.
      *
      * @param wanted as in {@link #former}; {@code last} is the last run of all
      */

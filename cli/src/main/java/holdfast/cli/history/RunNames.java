@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What runs can be named by, for somebody who is still typing. */
+/** The names of runs, for shell completion. */
 public final class RunNames {
 
     private static final int MOST = 50;
