@@ -1,5 +1,6 @@
 package holdfast.run;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.memory.KeptAnswer;
@@ -122,13 +123,14 @@ class RevisitTest {
         Revisit unchanged = new Revisit(probe, kept, EVENING);
         Readings cached = run(unchanged);
         assertThat(cached.output(probe.getFirst()))
-                .isEqualTo(Reading.known(said(kept.get("daily").text())));
+                .isEqualTo(Reading.known(said(requireNonNull(kept.get("daily")).text())));
         assertThat(unchanged.asOf()).containsExactly(Map.entry("daily", MORNING));
         assertThat(unchanged.kept(cached)).isEmpty();
 
         Files.writeString(file, "three");
         Revisit changed = new Revisit(probe, kept, EVENING);
-        assertThat(changed.kept(run(changed)).get("daily").text()).contains("three");
+        assertThat(requireNonNull(changed.kept(run(changed)).get("daily")).text())
+                .contains("three");
         assertThat(changed.asOf()).isEmpty();
     }
 

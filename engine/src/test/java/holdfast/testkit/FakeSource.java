@@ -31,7 +31,7 @@ public final class FakeSource implements Source {
     private final Map<String, LoginTest.Result> loginResults = new TreeMap<>();
     private Memory memory = Memory.NONE;
     private @Nullable IdentityHashMap<Probe<?>, Parsed> cache;
-    private final Map<Probe<?>, Reading<?>> combined = new IdentityHashMap<>();
+    private final IdentityHashMap<Probe<?>, Reading<?>> combined = new IdentityHashMap<>();
 
     private record Parsed(Reading<Output> output, Reading<?> result) {}
 

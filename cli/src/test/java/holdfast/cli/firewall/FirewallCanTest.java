@@ -39,9 +39,9 @@ final class FirewallCanTest {
                         "yes          pve1: " + admin + " reaches tcp 8006 (pveproxy)",
                         "by -A PVEFW-HOST-IN -p tcp -m set --match-set PVEFW-0-management-v4 src -m tcp --dport 8006 -j RETURN");
 
-        Invocation stranger = can(cluster, "203.0.113.9", "8006", "-l", "pve1");
-        assertThat(stranger.code()).isEqualTo(1);
-        assertThat(stranger.out())
+        Invocation outside = can(cluster, "203.0.113.9", "8006", "-l", "pve1");
+        assertThat(outside.code()).isEqualTo(1);
+        assertThat(outside.out())
                 .contains("no           pve1: 203.0.113.9 does not reach tcp 8006", "by -A PVEFW-HOST-IN -j DROP");
 
         assertThat(can(cluster, admin, "9100", "-l", "pve1").out()).contains("nothing waits on tcp 9100 there");
