@@ -19,8 +19,8 @@ record Goal(Endpoint endpoint, Predicate<Packet> destination, Predicate<Packet> 
     Goal redirected() {
         return new Goal(
                 endpoint,
-                destination.and(
-                        packet -> packet.portRewritten() || packet.proxy().isPresent()),
+                destination.and(packet ->
+                        packet.nat() == Packet.Nat.PORT || packet.proxy().isPresent()),
                 source);
     }
 }

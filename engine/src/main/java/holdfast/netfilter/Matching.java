@@ -86,7 +86,7 @@ final class Matching {
             lastSourcePort = Math.min(lastSourcePort, condition.sameUpTo(sourcePort));
             return sourcePort;
         }
-        if (condition.side() == Side.DESTINATION && packet.portRewritten()) {
+        if (condition.side() == Side.DESTINATION && packet.nat() == Packet.Nat.PORT) {
             return packet.to().port();
         }
         lastPort = Math.min(lastPort, condition.sameUpTo(connection.port()));

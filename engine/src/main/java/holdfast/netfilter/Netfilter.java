@@ -5,8 +5,10 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,7 +20,7 @@ import java.util.function.Predicate;
  *
  * @param translations the rules that may change a packet's destination
  * @param largeSets the share of the address space in each set that was too large to transfer
- * @param testsDestinations whether the destination address can change a result
+ * @param alike for each address of the node, the first one that no rule distinguishes from it
  * @param outsideLargeSets whether clients are assumed to be in none of the large sets
  * @param budget how many rules may still be tested
  */
@@ -29,7 +31,7 @@ record Netfilter(
         List<BaseChain> baseChains,
         List<Translation> translations,
         Map<String, Double> largeSets,
-        boolean testsDestinations,
+        Map<InetAddress, InetAddress> alike,
         boolean outsideLargeSets,
         AtomicInteger budget) {
 
@@ -48,7 +50,7 @@ record Netfilter(
         List<BaseChain> bases = new ArrayList<>();
         List<Translation> translations = new ArrayList<>();
         Map<String, Double> large = new HashMap<>();
-        boolean destinations = false;
+        Set<AddressSet> destinations = new HashSet<>();
         for (Ruleset rules : rulesets) {
             rules.hooks().forEach(hook -> bases.add(new BaseChain(rules, hook)));
             for (Rule rule : rules.reachable(stage -> stage.compareTo(Ruleset.Stage.PREROUTING) <= 0)) {
@@ -60,13 +62,15 @@ record Netfilter(
             }
             for (Rule rule : rules.reachable(stage -> true)) {
                 for (Condition condition : rule.conditions()) {
-                    destinations |= condition instanceof Condition.Destinations;
-                    if (condition instanceof Condition.LargeSet set) {
+                    if (condition instanceof Condition.Destinations tested) {
+                        destinations.add(tested.where());
+                    } else if (condition instanceof Condition.LargeSet set) {
                         large.put(set.name(), set.share());
                     }
                 }
             }
         }
+        translations.forEach(nat -> nat.target().addresses().ifPresent(destinations::add));
         bases.sort(Comparator.comparingInt((BaseChain base) -> base.hook().position())
                 .thenComparingInt(base -> base.hook().priority()));
         return new Netfilter(
@@ -76,14 +80,38 @@ record Netfilter(
                 List.copyOf(bases),
                 List.copyOf(translations),
                 Map.copyOf(large),
-                destinations || !translations.isEmpty(),
+                alike(routing.interfaces(), destinations),
                 false,
                 new AtomicInteger(budget));
     }
 
+    private static Map<InetAddress, InetAddress> alike(Interfaces interfaces, Set<AddressSet> tested) {
+        Map<List<AddressSet>, InetAddress> first = new HashMap<>();
+        Map<InetAddress, InetAddress> alike = new HashMap<>();
+        for (List<InetAddress> addresses : interfaces.addresses().values()) {
+            for (InetAddress address : addresses) {
+                List<AddressSet> holding =
+                        tested.stream().filter(set -> set.contains(address)).toList();
+                alike.put(address, first.computeIfAbsent(holding, key -> address));
+            }
+        }
+        return Map.copyOf(alike);
+    }
+
+    /** One of each group of addresses that give the same result. The first is kept apart: REDIRECT does not change it. */
+    List<InetAddress> distinct(List<InetAddress> addresses) {
+        Set<InetAddress> seen = new HashSet<>();
+        List<InetAddress> distinct = new ArrayList<>();
+        for (InetAddress address : addresses) {
+            if ((distinct.isEmpty() && !translations.isEmpty()) || seen.add(alike.getOrDefault(address, address))) {
+                distinct.add(address);
+            }
+        }
+        return distinct;
+    }
+
     Netfilter with(boolean outside, AtomicInteger left) {
-        return new Netfilter(
-                ipv6, transport, routing, baseChains, translations, largeSets, testsDestinations, outside, left);
+        return new Netfilter(ipv6, transport, routing, baseChains, translations, largeSets, alike, outside, left);
     }
 
     boolean spend(int rules) {

@@ -28,9 +28,6 @@ final class NftRuleset {
             "table,chain,rule,set,map,limit,quota,counter,flowtable,ct helper,ct timeout,ct expectation,secmark,synproxy,tunnel"
                     .split(","));
 
-    private static final Set<String> CHAIN_KEYS =
-            Set.of("family", "table", "name", "handle", "comment", "type", "hook", "prio", "policy", "dev");
-
     private static final Set<String> ACTIVE_TABLE_FLAGS = Set.of("owner", "persist");
 
     /** Stands for the chains that run on bridges and their ports, before the interface that has the address. */
@@ -68,7 +65,9 @@ final class NftRuleset {
             JsonNode object = one.path(kind);
             String family = object.path("family").asString("");
             String table = object.path(kind.equals("table") ? "name" : "table").asString("");
-            if (!KINDS.contains(kind) || !FAMILIES.contains(family)) {
+            if (!KINDS.contains(kind)
+                    || !FAMILIES.contains(family)
+                    || (kind.equals("table") && !NftKeys.areKnown(kind, object))) {
                 if (!kind.equals("metainfo")) {
                     unrecognized.add("nft: " + one);
                 }
@@ -130,7 +129,7 @@ final class NftRuleset {
             default -> new Action.Unknown();
         };
         boolean sure = ACTIVE_TABLE_FLAGS.containsAll(flags)
-                && CHAIN_KEYS.containsAll(chain.propertyNames())
+                && NftKeys.areKnown("chain", chain)
                 && (stage != Stage.INGRESS || chain.has("dev"));
         hooks.add(new Ruleset.Hook(
                 name, stage, chain.path("prio").asInt(0), type.equals("nat"), policy, words(chain.path("dev")), sure));

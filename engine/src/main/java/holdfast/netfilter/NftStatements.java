@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
 /** Reads the statements of one nftables rule. They run from left to right, and the first match that fails ends the rule. */
@@ -22,6 +23,9 @@ final class NftStatements {
             "counter,log,comment,continue,ct helper,ct timeout,ct expectation,flow,last,secmark,dup,reset".split(","));
 
     private static final Set<String> LIMITS = Set.of("limit", "quota", "ct count");
+
+    private static final Pattern KEY =
+            Pattern.compile("\\{\"(?:meta\"|ct\"|payload\":\\{\"protocol\":\"(?:ip6?|tcp|udp|th|ether)\")");
 
     /** The kernel's limit for the expressions of a rule. */
     private static final int MOST = 128;
@@ -61,6 +65,9 @@ final class NftStatements {
             if (matches.isForOtherProtocol(kind, body)) {
                 break;
             }
+            if (!NftKeys.areKnown(kind, body)) {
+                return new Rule(text, conditions, new Action.Unknown());
+            }
             if (kind.equals("match") && body.path("left").has("concat")) {
                 return new Rule(text, conditions, concatenation(body, only(from(i + 1))));
             }
@@ -71,6 +78,12 @@ final class NftStatements {
                 conditions.add(limit(kind, body));
             } else if (kind.matches("set|map|meter")) {
                 conditions.addAll(limits(body.path("stmt")));
+                // The key implies a protocol.
+                if (!KEY.matcher(
+                                body.path(kind.equals("meter") ? "key" : "elem").toString())
+                        .find()) {
+                    conditions.add(UNRECOGNIZED);
+                }
             } else if (kind.equals("xt") && body.path("type").asString("").equals("match")) {
                 if (!body.path("name").asString("").equals("comment")) {
                     conditions.add(UNRECOGNIZED);
@@ -242,12 +255,11 @@ final class NftStatements {
     }
 
     private Action target(JsonNode address, JsonNode port, boolean redirect) {
-        return new Action.Translate(
-                address.isMissingNode()
-                        ? Optional.empty()
-                        : matches.addresses(List.of(address)).or(() -> Optional.of(AddressSet.all(matches.ipv6()))),
-                port.isMissingNode() ? Optional.empty() : NftMatches.range(port).or(() -> Optional.of(Ports.ALL)),
-                redirect);
+        Optional<AddressSet> addresses = matches.addresses(List.of(address));
+        Optional<Ports> ports = NftMatches.range(port);
+        return addresses.isEmpty() == address.isMissingNode() && ports.isEmpty() == port.isMissingNode()
+                ? new Action.Translate(addresses, ports, redirect)
+                : new Action.Unknown();
     }
 
     private static Action divert(JsonNode tproxy, Action rest) {

@@ -15,9 +15,6 @@ final class NftTable {
 
     private static final Set<String> SET_FLAGS = Set.of("constant", "interval", "timeout", "dynamic");
 
-    /** A limit or a quota on an element would make it match only sometimes. */
-    private static final Set<String> ELEMENT_KEYS = Set.of("val", "timeout", "expires", "comment", "counter", "last");
-
     private final String name;
     private final Map<String, JsonNode> objects = new HashMap<>();
     private final Set<String> updated = new HashSet<>();
@@ -71,12 +68,12 @@ final class NftTable {
             return operand.has("set") ? unwrapped(operand.path("set")) : Optional.of(List.of(operand));
         }
         JsonNode set = object(operand.asString(""));
+        // A limit or a quota on its elements would make them match only sometimes.
         boolean known = !set.isMissingNode()
+                && NftKeys.areKnown("named", set)
                 && !set.has("share")
                 && SET_FLAGS.containsAll(NftRuleset.words(set.path("flags")))
-                && set.path("stmt")
-                        .valueStream()
-                        .allMatch(statement -> ELEMENT_KEYS.contains(NftRuleset.kind(statement)));
+                && set.path("stmt").valueStream().allMatch(statement -> NftKeys.areKnown("element", statement));
         // An empty set is listed without elements.
         return known ? unwrapped(set.path("elem")) : Optional.empty();
     }
@@ -84,7 +81,7 @@ final class NftTable {
     private static Optional<List<JsonNode>> unwrapped(JsonNode elements) {
         List<JsonNode> values = new ArrayList<>();
         for (JsonNode element : elements) {
-            if (!ELEMENT_KEYS.containsAll(element.path("elem").propertyNames())) {
+            if (!NftKeys.areKnown("element", element.path("elem"))) {
                 return Optional.empty();
             }
             values.add(value(element));

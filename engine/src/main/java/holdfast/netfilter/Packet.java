@@ -7,19 +7,25 @@ import java.util.Optional;
 /**
  * The first packet of a connection, as the rules so far have left it.
  *
- * @param portRewritten whether a rule has replaced its destination port
+ * @param nat what a destination NAT rule has set, even if to the same value
  * @param proxy the transparent socket that it is assigned to
  * @param exit the outgoing interface; empty unless it is forwarded
  * @param source its address after source NAT
  */
 record Packet(
         Endpoint to,
-        boolean portRewritten,
+        Nat nat,
         Tracking tracking,
         Marks marks,
         Optional<Endpoint> proxy,
         String exit,
         Optional<InetAddress> source) {
+
+    enum Nat {
+        NONE,
+        ADDRESS,
+        PORT
+    }
 
     /** The connection tracking state. */
     enum Tracking {
@@ -59,7 +65,7 @@ record Packet(
     }
 
     Packet(Endpoint to) {
-        this(to, false, Tracking.INVALID, new Marks(0, 0), Optional.empty(), "", Optional.empty());
+        this(to, Nat.NONE, Tracking.INVALID, new Marks(0, 0), Optional.empty(), "", Optional.empty());
     }
 
     /** Where it is delivered. */
@@ -73,27 +79,27 @@ record Packet(
 
     /** Only the first of NOTRACK and connection tracking has an effect. */
     Packet tracked(Tracking state) {
-        return tracking == Tracking.INVALID ? new Packet(to, portRewritten, state, marks, proxy, exit, source) : this;
+        return tracking == Tracking.INVALID ? new Packet(to, nat, state, marks, proxy, exit, source) : this;
     }
 
     Packet marked(Action.Mark mark) {
-        return new Packet(to, portRewritten, tracking, marks.after(mark), proxy, exit, source);
+        return new Packet(to, nat, tracking, marks.after(mark), proxy, exit, source);
     }
 
     Packet translated(Endpoint target, boolean withPort) {
         Tracking state = target.equals(to) ? tracking : Tracking.TRANSLATED;
-        return new Packet(target, portRewritten || withPort, state, marks, proxy, exit, source);
+        return new Packet(target, withPort ? Nat.PORT : Nat.ADDRESS, state, marks, proxy, exit, source);
     }
 
     Packet diverted(Endpoint socket) {
-        return new Packet(to, portRewritten, tracking, marks, Optional.of(socket), exit, source);
+        return new Packet(to, nat, tracking, marks, Optional.of(socket), exit, source);
     }
 
     Packet leaving(String link) {
-        return new Packet(to, portRewritten, tracking, marks, proxy, link, source);
+        return new Packet(to, nat, tracking, marks, proxy, link, source);
     }
 
     Packet from(InetAddress address) {
-        return new Packet(to, portRewritten, tracking, marks, proxy, exit, Optional.of(address));
+        return new Packet(to, nat, tracking, marks, proxy, exit, Optional.of(address));
     }
 }

@@ -154,7 +154,6 @@ public final class PacketFilter {
         List<InetAddress> targets = Stream.concat(
                         direct, translations.isEmpty() ? Stream.empty() : entries(own, translations))
                 .distinct()
-                .limit(netfilter.testsDestinations() ? Long.MAX_VALUE : 1)
                 .toList();
         boolean redirected = translations.stream().anyMatch(nat -> nat.leadsTo(socket.port()));
         SortedMap<Integer, Answer> answers = ask(
@@ -198,7 +197,7 @@ public final class PacketFilter {
             Optional<Integer> port,
             BiFunction<InetAddress, Integer, Goal> goals) {
         SortedMap<Integer, Answer> answers = new TreeMap<>();
-        for (InetAddress to : targets) {
+        for (InetAddress to : netfilter.distinct(targets)) {
             Goal anyPort = goals.apply(to, 0);
             int asked = port.orElse(anyPort.endpoint().port());
             if (port.isEmpty()) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
 
 /** Builds a {@link PacketFilter} from the output of {@code rules.pl}. */
 record RuleSections(Sections sections) {
@@ -25,6 +26,14 @@ record RuleSections(Sections sections) {
                 }
             }
         }
+        try {
+            return Reading.known(parse());
+        } catch (JacksonException e) {
+            return Reading.unknown("nft printed invalid JSON");
+        }
+    }
+
+    private PacketFilter parse() {
         Interfaces interfaces = Interfaces.parse(text("addresses"), text("ways"), text("ways6"));
         Routing routing = new Routing(
                 interfaces,
@@ -47,13 +56,13 @@ record RuleSections(Sections sections) {
                 netfilters.add(Netfilter.of(ipv6, transport, routing, rulesets, 0));
             }
         }
-        return Reading.known(new PacketFilter(
+        return new PacketFilter(
                 netfilters,
                 ListeningSocket.parse(text("sockets")),
                 ProxyAccess.parse(text("proxies")),
                 LoginAccess.parse(text("logins")),
                 unrecognized.stream().distinct().toList(),
-                false));
+                false);
     }
 
     IpSets sets() {

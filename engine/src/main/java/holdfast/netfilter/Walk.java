@@ -141,7 +141,7 @@ final class Walk {
             boolean skips = hook.nat()
                     && (packet.tracking() == Tracking.UNTRACKED
                             || (hook.stage() == Stage.PREROUTING
-                                    ? packet.tracking() == Tracking.TRANSLATED
+                                    ? packet.nat() != Packet.Nat.NONE
                                     : packet.source().isPresent()));
             (skips ? accepted : entering).add(packet, who);
             if (!hook.sure()) {

@@ -30,6 +30,10 @@ record Scenario(String name, String script, List<Query> queries) {
             return Cidr.address(client.split("#")[0]).orElseThrow();
         }
 
+        FirewallPoll.Answered ask(PacketFilter filter) {
+            return FirewallPoll.answer("node", filter, new FirewallPoll.Question(address(), Transport.TCP, port));
+        }
+
         boolean isOpen() {
             return result.startsWith("open");
         }
@@ -74,8 +78,7 @@ record Scenario(String name, String script, List<Query> queries) {
     void verify(String output) {
         PacketFilter filter = filter(output);
         for (Query query : queries) {
-            FirewallPoll.Answered answer = FirewallPoll.answer(
-                    "node", filter, new FirewallPoll.Question(query.address(), Transport.TCP, query.port()));
+            FirewallPoll.Answered answer = query.ask(filter);
             Decision expected =
                     query.result().endsWith("?") ? Decision.CANNOT_TELL : query.isOpen() ? Decision.YES : Decision.NO;
             assertThat(answer.decision()).as("%s: %s: %s", name, query, answer).isEqualTo(expected);
@@ -84,7 +87,7 @@ record Scenario(String name, String script, List<Query> queries) {
                         .as("%s: %s is also found without knowing the port", name, query)
                         .anyMatch(socket ->
                                 filter.callersByPort(socket, query.client().contains(":")).entrySet().stream()
-                                        .anyMatch(port -> port.getKey() == query.port()
+                                        .anyMatch(port -> port.getKey() <= query.port()
                                                 && port.getValue().in().contains(query.address())));
             }
         }

@@ -12,6 +12,8 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +84,27 @@ final class ScenarioKernelTest {
             Files.writeString(Scenario.DIRECTORY.resolve("recorded.txt"), recorded);
         }
         softly.assertAll();
+    }
+
+    @Test
+    void randomTranslationsGiveTheKernelsResult() throws Exception {
+        List<Integer> ports = List.of(22, 80, 443, 3128, 8006);
+        try (TwoHosts hosts = new TwoHosts(PORTS)) {
+            for (int seed = 0; seed < Integer.getInteger("lists", 20); seed++) {
+                SomeRules some = new SomeRules(seed, false);
+                String rules = some.translations(ports);
+                hosts.on(PREPARE + rules);
+                List<String> clients = Stream.generate(some::source).limit(30).toList();
+                List<Integer> asked =
+                        clients.stream().map(client -> some.one(ports)).toList();
+                List<Boolean> open = hosts.call(clients, TwoHosts.ADDRESS, asked);
+                List<Scenario.Query> queries = IntStream.range(0, clients.size())
+                        .mapToObj(
+                                i -> new Scenario.Query(clients.get(i), asked.get(i), open.get(i) ? "open" : "closed"))
+                        .toList();
+                new Scenario(rules, rules, queries).verify(probe(hosts, KernelRules.PROBE));
+            }
+        }
     }
 
     @Test

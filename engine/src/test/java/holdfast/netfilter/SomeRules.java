@@ -2,6 +2,7 @@ package holdfast.netfilter;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 
 /** Lists of rules as nobody would write them, the same for the same seed. */
@@ -159,6 +160,53 @@ final class SomeRules {
                         : " -j ACCEPT";
             default -> "";
         };
+    }
+
+    /** Commands that load NAT, mark and filter rules into iptables and nftables. Only first packets are filtered. */
+    String translations(List<Integer> ports) {
+        StringBuilder text = new StringBuilder("""
+                nft 'table inet t { chain mark1 { type filter hook prerouting priority -120; }; chain nat1 { type nat hook prerouting priority -90; }; chain in1 { type filter hook input priority 10; }; }'
+                """);
+        for (int i = 0; i < 14; i++) {
+            String source = one(List.of("0.0.0.0/0", one(networks)));
+            String port = one(List.of(one(ports).toString(), "1-1000", "1-65535"));
+            int to = one(ports);
+            String iptables = "-s %s -p tcp --syn --dport %s".formatted(source, port.replace('-', ':'));
+            String nft = "ip saddr %s tcp flags syn tcp dport %s".formatted(source, port);
+            String verdict = one(List.of("accept", "drop"));
+            text.append(one(List.of(
+                            "ipt -t nat -A PREROUTING %s -j REDIRECT --to-ports %d".formatted(iptables, to),
+                            "ipt -t nat -A PREROUTING %s -j DNAT --to-destination 192.0.2.1:%d".formatted(iptables, to),
+                            "ipt -t mangle -A PREROUTING %s -j %s"
+                                    .formatted(
+                                            iptables,
+                                            one(List.of(
+                                                    "MARK --or-mark 1",
+                                                    "CONNMARK --set-mark 2",
+                                                    "CONNMARK --save-mark"))),
+                            "ipt -A INPUT %s -m %s -j %s"
+                                    .formatted(
+                                            iptables,
+                                            one(List.of(
+                                                    "mark --mark 1/1",
+                                                    "connmark ! --mark 2",
+                                                    "conntrack --ctstate DNAT",
+                                                    "conntrack ! --ctorigdstport " + to)),
+                                            verdict.toUpperCase(Locale.ROOT)),
+                            "nft 'add rule inet t nat1 %s redirect to :%d'".formatted(nft, to),
+                            "nft 'add rule inet t mark1 %s %s'"
+                                    .formatted(
+                                            nft,
+                                            one(List.of(
+                                                    "meta mark set ct mark", "meta mark set meta mark ^ 1", "drop"))),
+                            "nft 'add rule inet t in1 %s %s %s'"
+                                    .formatted(
+                                            nft,
+                                            one(List.of("meta mark & 2 == 2", "ct status dnat", "ct mark 1")),
+                                            verdict))))
+                    .append('\n');
+        }
+        return text.toString();
     }
 
     /** As {@code nft -f} takes it. */

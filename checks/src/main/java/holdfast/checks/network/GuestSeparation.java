@@ -176,7 +176,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                             "or enable the firewall and close what it leaves open: see firewall.enabled and firewall.exposure");
                 }
                 advice.add(
-                        "%s, list the members and administrators one by one in the IP set 'management', remove rules for the whole network, and then set the alias local_network in cluster.fw to one member's address"
+                        "%s, list the members and administrators one by one in the IP set 'management', limit rules for the whole network to the hosts that need them, and then set the alias local_network in cluster.fw to one member's address"
                                 .formatted(
                                         path == Path.UNFILTERED
                                                 ? "if the guests share the node's network"
