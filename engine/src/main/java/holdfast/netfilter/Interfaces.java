@@ -68,8 +68,14 @@ record Interfaces(
         if (addresses.values().stream().flatMap(List::stream).allMatch(InetAddress::isLoopbackAddress)) {
             unrecognized.add("ip addr lists no network address");
         }
-        if (ipv4.isEmpty() && ipv6.isEmpty()) {
-            unrecognized.add("ip route lists no route");
+        for (boolean six : List.of(false, true)) {
+            if ((six ? ipv6 : ipv4).isEmpty()
+                    && addresses.values().stream()
+                            .flatMap(List::stream)
+                            .anyMatch(address -> isIpv6(address) == six && !address.isLoopbackAddress())) {
+                unrecognized.add(
+                        "ip route lists no route for the node's %s addresses".formatted(six ? "IPv6" : "IPv4"));
+            }
         }
         return new Interfaces(addresses, ipv4, ipv6, attached, unrecognized);
     }

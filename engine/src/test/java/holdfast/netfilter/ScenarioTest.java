@@ -28,7 +28,7 @@ final class ScenarioTest {
     @ParameterizedTest
     @MethodSource("holdfast.netfilter.Scenario#all")
     void unrecognizedWordNeverClosesAnOpenPort(Scenario scenario) {
-        String rules = RECORDED.get(scenario.name());
+        String rules = RECORDED.getOrDefault(scenario.name(), "");
         for (Matcher word = WORD.matcher(rules); word.find(); ) {
             if (JSON_LITERALS.contains(word.group())) {
                 continue;

@@ -136,7 +136,7 @@ final class GuestSeparationTest {
         String nat = "*nat\n:POSTROUTING ACCEPT\n-A POSTROUTING -s 192.168.100.0/24 -o vmbr0 -j %s\n";
         ways += "192.168.100.0/24 dev vmbr1 proto kernel scope link src 192.168.100.1\n";
         firewall("", "172.29.77.0/24");
-        node(guest).passes("no running guest can reach");
+        node(guest).passes("no running guest can reach").detectsMutations();
         firewall(nat.formatted("SNAT --to-source 198.51.100.5"), "172.29.77.0/24");
         node(guest).passes();
         firewall(nat.formatted("MASQUERADE"), "172.29.77.0/24");
