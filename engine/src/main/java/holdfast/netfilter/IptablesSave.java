@@ -15,6 +15,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the tables, chains and targets that {@code iptables-save} and {@code ip6tables-save} print. */
 final class IptablesSave {
@@ -78,8 +79,7 @@ final class IptablesSave {
         String table = "filter";
         for (String line : (Iterable<String>) save.lines()::iterator) {
             Matcher chain = CHAIN.matcher(line);
-            List<String> words =
-                    WORD.matcher(line).results().map(MatchResult::group).toList();
+            List<String> words = words(line);
             if (line.startsWith("*") && PRIORITIES.containsKey(line.substring(1))) {
                 table = line.substring(1);
             } else if (chain.matches() && chain.group(2).equals("-") != isBuiltIn(chain.group(1))) {
@@ -103,6 +103,12 @@ final class IptablesSave {
             }
         }
         return new Ruleset(ipv6, hooks, chains, unrecognized);
+    }
+
+    private static List<String> words(String line) {
+        return line.contains("\"")
+                ? WORD.matcher(line).results().map(MatchResult::group).toList()
+                : Stream.of(line.split(" ")).filter(word -> !word.isEmpty()).toList();
     }
 
     private static boolean isBuiltIn(String chain) {

@@ -9,6 +9,8 @@ import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /** The kernel's rules for incoming packets, as its own tools list them. */
@@ -20,6 +22,8 @@ public final class KernelRules {
 
     /** Several checks ask for it, one right after the other; it may be too large to be kept for longer. */
     private volatile WeakReference<Reading<PacketFilter>> filter = new WeakReference<>(null);
+
+    private final Map<Boolean, Reading<ProxmoxChains>> chains = new ConcurrentHashMap<>();
 
     private KernelRules(Sections sections) {
         this.sections = sections;
@@ -60,6 +64,10 @@ public final class KernelRules {
 
     /** The chains of pve-firewall, from whichever of the two iptables back ends has a table {@code filter}. */
     public Reading<ProxmoxChains> iptablesChains(boolean ipv6) {
+        return chains.computeIfAbsent(ipv6, this::parseChains);
+    }
+
+    private Reading<ProxmoxChains> parseChains(boolean ipv6) {
         String tool = ipv6 ? "ip6tables" : "iptables";
         return filterTable(tool)
                 .then(table -> table.isEmpty() ? filterTable(tool + "-nft") : Reading.known(table))

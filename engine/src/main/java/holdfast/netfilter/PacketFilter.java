@@ -138,8 +138,11 @@ public final class PacketFilter {
     private SortedMap<Integer, Answer> fromLink(
             ListeningSocket socket, boolean ipv6, String link, Optional<Integer> port) {
         Netfilter netfilter = netfilter(ipv6, socket.transport());
+        // A device without routes of its own is a VRF, and its member interfaces are not known.
         if (!socket.speaks(ipv6)
-                || socket.link().filter(only -> !only.equals(link)).isPresent()) {
+                || socket.link()
+                        .filter(only -> !only.equals(link) && (socket.isLocal() || links().contains(only)))
+                        .isPresent()) {
             return new TreeMap<>();
         }
         List<InetAddress> own = interfaces.own(link, ipv6);

@@ -358,6 +358,13 @@ final class ExposureTest {
     }
 
     @Test
+    void serviceInAVrfCounts() {
+        sockets = SOCKETS + "tcp LISTEN 0 128 0.0.0.0%mgmt:2222 0.0.0.0:* users:((\"sshd\",pid=5,fd=3))\n";
+        hostRule("-p tcp -m tcp --dport 2222 -j RETURN");
+        node().fails("anybody can reach tcp 2222 (sshd)");
+    }
+
+    @Test
     void loopbackIsNotAnOutsideAddress() {
         hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
         proxies = section("proxies", "ALLOW_FROM=\"127.0.0.1,203.0.113.0/24\"\nDENY_FROM=\"all\"\nPOLICY=\"allow\"\n");
