@@ -16,6 +16,11 @@ public sealed interface Check<F> {
     /** What has to be read. The policy decides for example which addresses are asked about. */
     Probe<F> probe(Policy policy);
 
+    /** False if its daily probes cache only output without faults: a failure is then current, and is not dated. */
+    default boolean failsOnCachedOutput() {
+        return true;
+    }
+
     /** A question that each node answers for itself. */
     non-sealed interface OfNode<F> extends Check<F> {
         Verdict judge(F facts, Policy policy);

@@ -13,9 +13,9 @@ sub certificates {
         $said
     } split /\n/, $_[0];
 }
-# The storages of storage.cfg that may hold backups, with their options. Without "content" only Proxmox Backup Server's do, and "local" is
-# made anew unless it is the directory that it should be (pve-storage, PVE/Storage/Plugin.pm, parse_config).
-sub backup_storages {
+# The enabled storages of storage.cfg, with their options. "local" gets its defaults unless it is the standard directory
+# (pve-storage, PVE/Storage/Plugin.pm, parse_config).
+sub storages {
     my (%all, $one);
     for (split /\n/, $_[0]) {
         if (/^([a-z0-9][a-z0-9_-]*):\s*([A-Za-z][A-Za-z0-9._-]*)\s*$/a) { $one = $all{$2} = { type => $1 } }
@@ -25,5 +25,10 @@ sub backup_storages {
     my $local = $all{local};
     $all{local} = { type => "dir", path => "/var/lib/vz", content => "backup" }
         if !$local || $local->{type} ne "dir" || ($local->{path} // "/var/lib/vz") ne "/var/lib/vz";
-    return map { ($_ => $all{$_}) } grep { !$all{$_}{disable} && ($all{$_}{content} // ($all{$_}{type} eq "pbs" ? "backup" : "")) =~ /\bbackup\b/ } keys %all;
+    return map { ($_ => $all{$_}) } grep { !$all{$_}{disable} } keys %all;
+}
+# Those that may hold backups. Without a "content" option, only a Proxmox Backup Server does.
+sub backup_storages {
+    my %all = storages(@_);
+    return map { ($_ => $all{$_}) } grep { ($all{$_}{content} // ($all{$_}{type} eq "pbs" ? "backup" : "")) =~ /\bbackup\b/ } keys %all;
 }

@@ -52,7 +52,8 @@ final class Findings {
      * @param judged whose answers the verdict rests on
      */
     Finding of(Check<?> check, Verdict verdict, Predicate<Waiver> meant, Policy policy, List<Visited> judged) {
-        Said said = new Said(check, verdict, asOf(check, judged) + subset(check, verdict, judged));
+        boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
+        Said said = new Said(check, verdict, (isCurrent ? "" : asOf(check, judged)) + subset(check, verdict, judged));
         return switch (verdict) {
             case Verdict.Pass pass -> plain(said, Finding.Status.PASS);
             case Verdict.NotApplicable skipped -> plain(said, Finding.Status.SKIP);

@@ -15,6 +15,7 @@ public final class ScriptNode {
 
     private final Path root;
     private final Map<String, String> environment = new HashMap<>();
+    private String directories = "etc|run|root";
 
     public ScriptNode(Path root) {
         this.root = root;
@@ -40,6 +41,12 @@ public final class ScriptNode {
         return this;
     }
 
+    /** Also moves these top-level directories, such as {@code boot|proc}, into the directory. */
+    public ScriptNode moving(String more) {
+        directories += "|" + more;
+        return this;
+    }
+
     public ScriptNode variable(String name, String value) {
         environment.put(name, value);
         return this;
@@ -56,7 +63,7 @@ public final class ScriptNode {
         try {
             Path out = root.resolve("out");
             Path err = root.resolve("err");
-            String text = command.command().replaceAll("(?<=[\"'])/(?=(etc|run|root)[/\"])", root + "/");
+            String text = command.command().replaceAll("(?<=[\"'])/(?=(" + directories + ")[/\"])", root + "/");
             ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", text)
                     .redirectOutput(out.toFile())
                     .redirectError(err.toFile());

@@ -129,7 +129,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
             // Who names a place wants copies there, whatever else there is.
             if (!job.isWithoutCluster() && policy.backup().to().isEmpty()) {
                 return unknown(
-                        "somebody copies files with %s (%s): whether /etc/pve is among them, and opens, has to be tried by hand",
+                        "another job copies files with %s (%s): verify manually that /etc/pve can be restored from it",
                         Clean.line(job.program(), 40), Clean.line(job.file(), 100));
             }
         }

@@ -1,5 +1,6 @@
 package holdfast.checks.backup;
 
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -52,13 +53,22 @@ record Copies(Optional<Copy> last, String trouble, boolean isTimed, boolean isSc
      */
     record Job(String file, String program, boolean isWithoutCluster) {}
 
-    static final Probe<Copies> PROBE = Probe.any(
+    private static final Probe<Copies> COMMAND = Probe.any(
             "backup.copies",
             Perl.command(ScriptFile.beside(Copies.class, "copies.pl")),
             Duration.ofSeconds(15),
             output -> output.ok()
                     ? of(Sections.parse(output.stdout()).finished())
                     : Reading.unknown("the copies of the configuration cannot be told: %s", output.complaint()));
+
+    static final Probe<Copies> PROBE = ExpectedLines.of(
+            COMMAND,
+            "backup.copies",
+            Map.of(
+                    "last",
+                    "(?:made|to|file|size|keep) .+|recipients(?: .*)?",
+                    "others",
+                    ".+\t.+\t(?:without|perhaps)"));
 
     private static final String SILENT = "silent";
 

@@ -28,10 +28,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What leaves the house can be read by its owner alone, and still by its owner when the cluster is gone. */
+/** Off-site backups are encrypted, and can still be decrypted after the loss of the cluster. */
 @CheckInfo(
-        title = "Backups outside of the house are encrypted, and the key is kept elsewhere",
-        problem = "Backups outside of the house can be read by others, or by nobody after a loss",
+        title = "Off-site guest backups are encrypted, with a master key or a declared key copy",
+        problem = "Off-site guest backups are not encrypted, or their key has no copy",
         severity = Severity.MEDIUM,
         tags = {"guests"},
         references = {
@@ -96,14 +96,27 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
         List<Storage> outside = storages.values().stream()
                 .filter(storage -> policy.backup().offsite().contains(storage.name()) || isPublic(storage.server()))
                 .toList();
+        Optional<Storage> unresolved = storages.values().stream()
+                .filter(storage -> !outside.contains(storage)
+                        && !storage.server().equals("-")
+                        && Cidr.enclosing(storage.server()).isEmpty())
+                .findFirst();
+        if (outside.isEmpty() && unresolved.isPresent()) {
+            return unresolved(unresolved.get());
+        }
+        if (storages.isEmpty()
+                && members.stream()
+                        .allMatch(member -> member.reading() instanceof Reading.Known<StoredBackups>(var stored)
+                                && stored.known().isEmpty())) {
+            return notApplicable("there are no guests");
+        }
         if (outside.isEmpty() && !policy.backup().offsite().isEmpty()) {
             return notApplicable(
                     "backup.offsite in the policy names %s, and no storage for backups here is called so",
                     String.join(", ", policy.backup().offsite()));
         }
         if (outside.isEmpty()) {
-            return notApplicable(
-                    "no storage for backups is known to be outside of the house; backup.offsite in the policy names those that are");
+            return notApplicable("no backup storage has a public address or is listed in backup.offsite in the policy");
         }
         List<Fault> faults = outside.stream()
                 .flatMap(storage ->
@@ -112,6 +125,9 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                 .toList();
         if (!faults.isEmpty()) {
             return failed(faults);
+        }
+        if (unresolved.isPresent()) {
+            return unresolved(unresolved.get());
         }
         Optional<String> unheard = outside.stream()
                 .map(Storage::name)
@@ -122,8 +138,14 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                         "whether the backups on %s are encrypted is not known: %s",
                         unheard.get(), Clean.line(silent.getOrDefault(unheard.get(), "they were not listed"), 300))
                 : pass(
-                        "the backups on %s are encrypted, and the keys are kept elsewhere",
+                        "the backups on %s are encrypted, and each key has a master key or is listed in backup.kept_keys",
                         String.join(", ", outside.stream().map(Storage::name).toList()));
+    }
+
+    private static Verdict unresolved(Storage storage) {
+        return unknown(
+                "whether %s is off-site is not known: its server %s does not resolve",
+                storage.name(), storage.server());
     }
 
     private static boolean isPublic(String server) {

@@ -10,8 +10,6 @@ import holdfast.check.CheckInfo;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
-import holdfast.checks.backup.StoredBackups.Backup;
-import holdfast.checks.backup.StoredBackups.Storage;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -24,21 +22,18 @@ import holdfast.text.VolatileText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Every guest could come back: a storage on another machine lists a backup of it that is young enough. */
+/** For every guest, a storage on another machine lists a recent backup, and no disk is left out by accident. */
 @CheckInfo(
         title = "Every guest has a recent backup on another machine",
-        problem = "Guests have no recent backup on another machine",
+        problem = "Guests have no recent, complete backup on another machine",
         severity = Severity.HIGH,
         tags = {"guests"},
         references = {
@@ -95,97 +90,74 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         return true;
     }
 
-    /**
-     * The newest backup of a guest that another machine than its own has.
-     *
-     * @param near the newest one that is on the guest's own machine
-     */
-    private record Best(Optional<Instant> away, Optional<Instant> near) {
-        private static final Best NONE = new Best(Optional.empty(), Optional.empty());
-
-        Best with(Instant time, boolean isAway) {
-            return isAway ? new Best(later(away, time), near) : new Best(away, later(near, time));
-        }
-
-        private static Optional<Instant> later(Optional<Instant> one, Instant other) {
-            return Optional.of(one.filter(other::isBefore).orElse(other));
-        }
-    }
-
     @Override
     public Verdict judge(List<Member<Facts>> members, Policy policy) {
-        List<Facts> read = members.stream()
-                .flatMap(member ->
-                        member.reading() instanceof Reading.Known<Facts>(var facts) ? Stream.of(facts) : Stream.empty())
-                .toList();
+        List<Facts> read = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         for (Member<Facts> member : members) {
-            if (member.reading() instanceof Reading.Unknown<Facts>(var why)) {
-                unread.add("%s: %s".formatted(member.node(), why));
+            switch (member.reading()) {
+                case Reading.Known<Facts>(var facts) -> read.add(facts);
+                case Reading.Unknown<Facts>(var why) -> unread.add("%s: %s".formatted(member.node(), why));
             }
         }
         if (read.isEmpty()) {
-            return unknown("which backups there are could not be read: %s", unread.getFirst());
+            return unknown("the backups could not be listed: %s", unread.getFirst());
         }
         Set<String> exempt = Set.copyOf(policy.backup().guestsWithout());
         List<Guest> guests = read.getFirst().guests().stream()
                 .filter(guest -> !exempt.contains(Integer.toString(guest.id())))
                 .toList();
+        if (read.stream().allMatch(facts -> facts.stored().known().isEmpty())
+                != read.getFirst().guests().isEmpty()) {
+            return unknown("the list of guests changed during the scan");
+        }
         if (guests.isEmpty()) {
             return read.getFirst().guests().isEmpty()
                     ? notApplicable("there are no guests")
                     : notApplicable("the policy asks for no guest's backup");
         }
-        Map<Integer, String> homes = guests.stream().collect(Collectors.toMap(Guest::id, Guest::node));
-        Map<Integer, Best> best = new TreeMap<>();
         for (Facts facts : read) {
-            Map<String, Storage> storages = facts.stored().storages().stream()
-                    .collect(Collectors.toMap(Storage::name, storage -> storage, (one, other) -> one));
-            for (Backup backup : facts.stored().backups()) {
-                Storage storage = storages.get(backup.storage());
-                String home = homes.get(backup.guest());
-                if (storage != null && home != null) {
-                    best.merge(
-                            backup.guest(), Best.NONE.with(backup.time(), !isOn(storage, home, facts)), Guests::merged);
-                }
-            }
-            unread.addAll(facts.stored().silent().entrySet().stream()
-                    .sorted(Map.Entry.comparingByKey())
-                    .map(entry -> "storage %s on %s: %s".formatted(entry.getKey(), facts.node(), entry.getValue()))
-                    .toList());
+            new TreeMap<>(facts.stored().silent())
+                    .forEach(
+                            (storage, why) -> unread.add("storage %s on %s: %s".formatted(storage, facts.node(), why)));
         }
-        Instant now = read.getFirst().now();
-        Instant oldest = now.minus(Duration.ofDays(policy.backup().guestsDays()));
-        List<Guest> lacking = guests.stream()
-                .filter(guest -> best.getOrDefault(guest.id(), Best.NONE)
-                        .away()
-                        .filter(oldest::isBefore)
-                        .isEmpty())
+        int days = policy.backup().guestsDays();
+        Instant oldest = read.getFirst().now().minus(Duration.ofDays(days));
+        List<Coverage> all = Coverage.of(guests, read, oldest, unread.stream().findFirst());
+        List<Coverage> lacking = all.stream()
+                .filter(one -> one.away().filter(oldest::isBefore).isEmpty())
                 .toList();
-        List<Guest> without =
-                lacking.stream().filter(guest -> !isYoung(guest, read, oldest)).toList();
-        if (without.isEmpty() && lacking.size() == guests.size()) {
-            return notApplicable(
-                    "no guest is older than %d days", policy.backup().guestsDays());
+        List<Coverage> without = lacking.stream()
+                .filter(one -> !isYoung(one.guest(), read, oldest))
+                .toList();
+        List<Coverage> proven =
+                without.stream().filter(one -> one.doubt().isEmpty()).toList();
+        List<Coverage> partial = all.stream().filter(Coverage::lacksDisks).toList();
+        if (!proven.isEmpty() || !partial.isEmpty()) {
+            return failed(proven, partial, guests.size(), read.getFirst().now(), days);
         }
-        if (without.isEmpty()) {
-            return pass(
-                    "%s of the last %d days on another machine%s",
-                    guests.size() - lacking.size() == 1
-                            ? "the guest has a backup"
-                            : "each of %d guests has a backup".formatted(guests.size() - lacking.size()),
-                    policy.backup().guestsDays(),
-                    lacking.isEmpty() ? "" : "; %d more are younger than that".formatted(lacking.size()));
-        }
-        if (!unread.isEmpty()) {
+        if (!without.isEmpty()) {
             return unknown(
                     "whether %s a recent backup is not known: %s",
-                    words(without) + Plural.of(without.size(), " has", " have"), Clean.line(unread.getFirst(), 300));
+                    names(without) + Plural.of(without.size(), " has", " have"),
+                    Clean.line(without.getFirst().doubt().orElse(""), 300));
         }
-        return failed(without, guests.size(), best, now, policy);
+        int covered = guests.size() - lacking.size();
+        if (covered == 0) {
+            return notApplicable("no guest is older than %d days", days);
+        }
+        List<String> excluded = all.stream()
+                .flatMap(one -> one.excluded().stream().map(disk -> one.guest().serviceId() + " " + disk.disk()))
+                .toList();
+        return pass(
+                "%s of the last %d days on another machine%s%s",
+                covered == 1 ? "the guest has a backup" : "each of %d guests has a backup".formatted(covered),
+                days,
+                lacking.isEmpty() ? "" : "; %d more are younger than that".formatted(lacking.size()),
+                excluded.isEmpty() ? "" : "; data disks excluded by backup=0: " + Plural.list(excluded, NAMED));
     }
 
-    /** Whether it was made since, or after the backups were listed. */
+    /** Whether it was created since then, or after the backups were listed. */
     private static boolean isYoung(Guest guest, List<Facts> read, Instant oldest) {
         return read.stream().allMatch(facts -> !facts.stored().known().contains(guest.id()))
                 || read.stream()
@@ -195,72 +167,76 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                                 .isAfter(oldest));
     }
 
-    private static Best merged(Best one, Best other) {
-        Best both = one;
-        if (other.away().isPresent()) {
-            both = both.with(other.away().get(), /* isAway= */ true);
+    private static Verdict failed(List<Coverage> without, List<Coverage> partial, int guests, Instant now, int days) {
+        List<String> messages = new ArrayList<>();
+        List<String> evidence = new ArrayList<>();
+        List<String> advice = new ArrayList<>();
+        if (!without.isEmpty()) {
+            boolean allNear = without.stream()
+                    .allMatch(one -> one.near()
+                            .filter(now.minus(Duration.ofDays(days))::isBefore)
+                            .isPresent());
+            messages.add("%s of %d guests %s no backup of the last %d days%s: %s"
+                    .formatted(
+                            without.size(),
+                            guests,
+                            Plural.of(without.size(), "has", "have"),
+                            days,
+                            allNear ? " but on the machine that they run on" : " on another machine",
+                            names(without)));
+            without.forEach(one -> evidence.add(evidence(one, now)));
+            Set<String> nodes =
+                    without.stream().map(one -> one.guest().node()).collect(Collectors.toCollection(TreeSet::new));
+            advice.add(
+                    "add what is missing to a backup job: in the web interface under Datacenter, Backup (guests of %s)"
+                            .formatted(Clean.line(String.join(", ", nodes), 200)));
         }
-        if (other.near().isPresent()) {
-            both = both.with(other.near().get(), /* isAway= */ false);
+        if (!partial.isEmpty()) {
+            messages.add("disks are excluded from the backups of " + names(partial));
+            partial.forEach(one -> one.excluded().stream()
+                    .filter(disk -> !disk.isAccepted())
+                    .forEach(disk -> evidence.add("%s on %s: %s has %s"
+                            .formatted(
+                                    one.guest().serviceId(),
+                                    one.guest().node(),
+                                    disk.disk(),
+                                    disk.kind().equals("default")
+                                            ? "no backup option, so vzdump skips it"
+                                            : "backup=0"))));
+            advice.add(
+                    "set backup=1 on these disks, or backup=0 on a mount point that needs no backup, and back up the guests again");
         }
-        return both;
+        advice.add("list the backups again afterwards: holdfast scan --deep");
+        advice.add("or say in the policy which guests need none: backup: { guests_without: [%d] }"
+                .formatted((without.isEmpty() ? partial : without)
+                        .getFirst()
+                        .guest()
+                        .id()));
+        return fail("%s", String.join("; ", messages))
+                .expected("a backup of each guest on another machine, at most %d days old".formatted(days))
+                .actual(without.isEmpty() ? "incomplete for " + names(partial) : "none for " + names(without))
+                .evidence(evidence)
+                .advice(advice.toArray(String[]::new));
     }
 
-    /** Whether a storage is on the machine that the guest runs on: a backup server may run there itself. */
-    private static boolean isOn(Storage storage, String home, Facts facts) {
-        return storage.away()
-                ? facts.addresses().getOrDefault(home, Set.of()).contains(storage.server())
-                : facts.node().equals(home);
-    }
-
-    private static Verdict failed(
-            List<Guest> without, int guests, Map<Integer, Best> best, Instant now, Policy policy) {
-        boolean allNear = without.stream()
-                .allMatch(guest -> best.getOrDefault(guest.id(), Best.NONE)
-                        .near()
-                        .filter(now.minus(Duration.ofDays(policy.backup().guestsDays()))::isBefore)
-                        .isPresent());
-        Set<String> nodes = without.stream().map(Guest::node).collect(Collectors.toCollection(TreeSet::new));
-        return fail(
-                        "%s of %d guests %s no backup of the last %d days%s: %s",
-                        without.size(),
-                        guests,
-                        Plural.of(without.size(), "has", "have"),
-                        policy.backup().guestsDays(),
-                        allNear ? " but on the machine that they run on" : " on another machine",
-                        words(without))
-                .expected("a backup of each guest on another machine, at most %d days old"
-                        .formatted(policy.backup().guestsDays()))
-                .actual("none for " + words(without))
-                .evidence(without.stream()
-                        .sorted(Comparator.comparingInt(Guest::id))
-                        .map(guest -> evidence(guest, best.getOrDefault(guest.id(), Best.NONE), now))
-                        .toList())
-                .advice(
-                        "add what is missing to a backup job: in the web interface under Datacenter, Backup (guests of %s)"
-                                .formatted(Clean.line(String.join(", ", nodes), 200)),
-                        "once they are made, have them listed anew: holdfast scan --deep",
-                        "or say in the policy which guests need none: backup: { guests_without: [%d] }"
-                                .formatted(without.getFirst().id()));
-    }
-
-    private static String evidence(Guest guest, Best best, Instant now) {
-        return "%s on %s: %s"
+    private static String evidence(Coverage one, Instant now) {
+        return "%s on %s: %s%s"
                 .formatted(
-                        guest.serviceId(),
-                        guest.node(),
-                        best.away()
+                        one.guest().serviceId(),
+                        one.guest().node(),
+                        one.away()
                                 .map(time -> "the newest is " + days(time, now) + " days old")
-                                .or(() -> best.near()
+                                .or(() -> one.near()
                                         .map(time -> "only on its own machine, " + days(time, now) + " days old"))
-                                .orElse("none"));
+                                .orElse("none"),
+                        one.defects().stream().map(defect -> "; " + defect).collect(Collectors.joining()));
     }
 
     private static String days(Instant time, Instant now) {
         return VolatileText.of(Math.max(0, Duration.between(time, now).toDays()));
     }
 
-    private static String words(List<Guest> guests) {
-        return Plural.list(guests.stream().map(Guest::serviceId).toList(), NAMED);
+    private static String names(List<Coverage> guests) {
+        return Plural.list(guests.stream().map(one -> one.guest().serviceId()).toList(), NAMED);
     }
 }

@@ -10,6 +10,7 @@ import holdfast.check.CheckInfo;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
+import holdfast.probe.Partial;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -31,7 +32,15 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
     private static final String DELETED = " (deleted)";
 
     /** @param names the database files that pmxcfs holds open, with the kernel's suffix on deleted ones */
-    record OpenFiles(List<String> names) {
+    record OpenFiles(List<String> names) implements Partial {
+        @Override
+        public List<String> unrecognized() {
+            return names.stream()
+                    .filter(name -> !name.matches("config\\.db(?:-wal|-shm)?(?: \\(deleted\\))?"))
+                    .map(name -> "open file of pmxcfs: " + name)
+                    .toList();
+        }
+
         List<String> deleted() {
             return names.stream()
                     .filter(name -> name.endsWith(DELETED))

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /** The installed backup script is not the withdrawn version that opens the live database. */
 @CheckInfo(
-        title = "The configuration backup script is safe for pmxcfs",
+        title = "The configuration backup script is not the withdrawn version",
         problem = "The configuration backup script damages pmxcfs",
         severity = Severity.HIGH,
         references = {"pve-cluster src/pmxcfs/pmxcfs.c", "sqlite.org, How To Corrupt An SQLite Database File"})

@@ -1,42 +1,53 @@
 package holdfast.checks.backup;
 
+import holdfast.probe.ExpectedLines;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
+import holdfast.probe.Reading;
 import holdfast.probe.Recall;
 import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
 import holdfast.proxmox.ClusterFiles;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The backups of guests that a node can see. To list them starts Proxmox's own programs, and asks backup servers: once a day.
+ * The guest backups that a node can see. Listing them starts pvesh and queries backup servers, so the result is cached for the day.
  *
- * @param storages that can hold backups
- * @param backups the newest of each guest on each storage
- * @param silent why a storage's backups could not be listed, by its name
- * @param made when guests were made, as far as that is known
- * @param known the guests that there were when the list was made
+ * @param storages those that can hold backups
+ * @param backups the newest usable one of each guest on each storage
+ * @param defects listed backups that cannot restore their guest
+ * @param excluded disks that vzdump leaves out
+ * @param silent by storage, why its backups could not be listed
+ * @param hosts by storage, the other member on which its server runs
+ * @param unplaced by storage, its file system type, if that is known neither as local nor as remote
+ * @param made the creation times of guests, where known
+ * @param known the guests that existed when the list was made
  */
 record StoredBackups(
         List<Storage> storages,
         List<Backup> backups,
+        List<Defect> defects,
+        List<ExcludedDisk> excluded,
         Map<String, String> silent,
+        Map<String, String> hosts,
+        Map<String, String> unplaced,
         Map<Integer, Instant> made,
         Set<Integer> known) {
 
     /**
-     * @param type of Proxmox VE's storages, such as {@code pbs} or {@code dir}
-     * @param away whether it lies on another machine
-     * @param server its address, or its name where that has none; {@code -} where it is no server
-     * @param key the fingerprint of the key that backups are encrypted by; {@code -} where there is none, {@code 1} where
-     *     it is not known
-     * @param masterKey whether each backup has the key in it, for the owner of another one
+     * @param type such as {@code pbs} or {@code dir}
+     * @param away whether it is on another machine than the reporting node
+     * @param server its address, or its name if that does not resolve; {@code -} without a server
+     * @param key the fingerprint of the encryption key; {@code -} without a key, {@code 1} if the fingerprint is not known
+     * @param masterKey whether each backup contains the key, encrypted with a master key
      */
     record Storage(String name, String type, boolean away, String server, String key, boolean masterKey) {
         boolean encrypts() {
@@ -46,49 +57,83 @@ record StoredBackups(
 
     record Backup(String storage, int guest, Instant time, boolean encrypted) {}
 
-    static final Probe<StoredBackups> PROBE = Probe.recalling(
-            Probe.command(
+    record Defect(String storage, int guest, String reason) {}
+
+    /**
+     * @param kind {@code system} for {@code backup=0} on a VM's boot disk or on all its disks, {@code data} for {@code backup=0} on
+     *     another disk, {@code default} for a container's mount point without the option
+     */
+    record ExcludedDisk(int guest, String disk, String kind) {
+        boolean isAccepted() {
+            return kind.equals("data");
+        }
+    }
+
+    private static final Map<String, String> DEFECTS = Map.of(
+            "empty", "is empty or unfinished",
+            "type", "belongs to another type of guest",
+            "future", "is dated in the future",
+            "corrupt", "failed verification");
+
+    /** Fields are separated by tabs. */
+    private static final Pattern ROW = Pattern.compile(String.join(
+                    "|",
+                    "storage \\S+ \\S+ (?:away|here) \\S+ [-0-9a-fA-F:]+ [01]",
+                    "backup \\S+ \\d{1,9} \\d{1,12} [01]",
+                    "defect \\S+ \\d{1,9} (?:empty|type|future|corrupt)",
+                    "excluded \\d{1,9} \\w+ (?:system|data|default)",
+                    "(?:silent|host|unplaced) \\S+ .*",
+                    "made \\d{1,9} \\d{1,12}",
+                    "known \\d{1,9}")
+            .replace(' ', '\t'));
+
+    static final Probe<StoredBackups> COMMAND = Probe.recalling(
+            Probe.any(
                     "backup.stored",
                     Perl.command(ClusterFiles.COMMON + ScriptFile.beside(StoredBackups.class, "stored-backups.pl")),
                     Duration.ofSeconds(30),
-                    output -> parse(output.stdout())),
+                    output -> output.ok()
+                            ? Sections.parse(output.stdout())
+                                    .finished()
+                                    .text("backups")
+                                    .then(text -> Reading.known(parse(text)))
+                            : Reading.unknown("backup.stored: %s", output.complaint())),
             new Recall.Daily(answer -> !answer.contains("\nsilent\t")));
 
-    StoredBackups {
-        storages = List.copyOf(storages);
-        backups = List.copyOf(backups);
-        silent = Map.copyOf(silent);
-        made = Map.copyOf(made);
-        known = Set.copyOf(known);
-    }
+    static final Probe<StoredBackups> PROBE =
+            ExpectedLines.of(COMMAND, "backup.stored", Map.of("backups", ROW.pattern()));
 
     private static StoredBackups parse(String text) {
-        List<Storage> storages = new ArrayList<>();
-        List<Backup> backups = new ArrayList<>();
-        Map<String, String> silent = new HashMap<>();
-        Map<Integer, Instant> made = new HashMap<>();
-        Set<Integer> known = new HashSet<>();
-        boolean ended = false;
-        for (String line : text.split("\n")) {
-            String[] field = line.split("\t", -1);
-            switch (field[0]) {
-                case "storage" ->
-                    storages.add(new Storage(
-                            field[1], field[2], field[3].equals("away"), field[4], field[5], field[6].equals("1")));
-                case "backup" ->
-                    backups.add(
-                            new Backup(field[1], Integer.parseInt(field[2]), second(field[3]), field[4].equals("1")));
-                case "silent" -> silent.put(field[1], field[2]);
-                case "made" -> made.put(Integer.valueOf(field[1]), second(field[2]));
-                case "known" -> known.add(Integer.valueOf(field[1]));
-                case "end" -> ended = true;
-                default -> throw new IllegalArgumentException("not a row about backups: " + line);
-            }
-        }
-        if (!ended) {
-            throw new IllegalArgumentException("the list of backups was cut off");
-        }
-        return new StoredBackups(storages, backups, silent, made, known);
+        Map<String, List<String[]>> all = text.lines()
+                .filter(ROW.asMatchPredicate())
+                .map(line -> line.split("\t", -1))
+                .collect(Collectors.groupingBy(row -> row[0]));
+        Function<String, Stream<String[]>> rows = kind -> all.getOrDefault(kind, List.of()).stream();
+        return new StoredBackups(
+                rows.apply("storage")
+                        .map(row ->
+                                new Storage(row[1], row[2], row[3].equals("away"), row[4], row[5], row[6].equals("1")))
+                        .toList(),
+                rows.apply("backup")
+                        .map(row -> new Backup(row[1], Integer.parseInt(row[2]), second(row[3]), row[4].equals("1")))
+                        .toList(),
+                rows.apply("defect")
+                        .map(row -> new Defect(row[1], Integer.parseInt(row[2]), DEFECTS.getOrDefault(row[3], "")))
+                        .toList(),
+                rows.apply("excluded")
+                        .map(row -> new ExcludedDisk(Integer.parseInt(row[1]), row[2], row[3]))
+                        .toList(),
+                byStorage(rows.apply("silent")),
+                byStorage(rows.apply("host")),
+                byStorage(rows.apply("unplaced")),
+                rows.apply("made")
+                        .collect(Collectors.toUnmodifiableMap(
+                                row -> Integer.valueOf(row[1]), row -> second(row[2]), (first, last) -> last)),
+                rows.apply("known").map(row -> Integer.valueOf(row[1])).collect(Collectors.toUnmodifiableSet()));
+    }
+
+    private static Map<String, String> byStorage(Stream<String[]> rows) {
+        return rows.collect(Collectors.toUnmodifiableMap(row -> row[1], row -> row[2], (first, last) -> last));
     }
 
     private static Instant second(String text) {

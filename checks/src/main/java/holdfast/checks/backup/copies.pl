@@ -22,6 +22,15 @@ sub commands { my $text = slurp($_[0]) // ""; $text =~ s/^\s*[#;].*//mg; return 
 sub inside { my ($place) = @_; opendir(my $all, $place) or return; return map { "$place/$_" } sort grep { !/^\./ } readdir $all }
 my @jobs = ("/etc/crontab", map { inside($_) } "/var/spool/cron/crontabs", map { "/etc/cron.$_" } qw(d hourly daily weekly monthly));
 push @jobs, map { m{([^/]+)\.timer$} && $1 ne "holdfast-backup" ? "/etc/systemd/system/$1.service" : () } inside("/etc/systemd/system/timers.target.wants");
+# A job without the paths that cannot be the source of a configuration backup: destinations, certificates and service names.
+sub sources {
+    my $text = $_[0] =~ s/\\\n/ /gr;
+    $text =~ s/\d?>[>&]?[ \t]*[^\s;&|]+//g;
+    $text =~ s/\b(?:systemctl|service)\s[^\n;&|]*//g;
+    $text =~ s{/etc/pve/\S*\.(?:pem|key|crt)\b}{certificate}g;
+    return join "\n", map { /(?<![\w.-])(?:cp|scp|rsync|install|mv)\s/ && !/\s(?:-[a-zA-Z]*t|--target-directory)\b/ ? s/\s(?:"[^"]*"|[^\s"]+)\s*$//r : $_ }
+        map { /\brsync\s/ ? s/\s-[a-zA-Z]+(?=\s)//gr : $_ } split /[\n;&|]+/, $text;
+}
 my $others = "";
 for my $job ($last ? () : grep { -f && -s _ <= 65536 } @jobs) {
     my $text = commands($job);
@@ -29,7 +38,7 @@ for my $job ($last ? () : grep { -f && -s _ <= 65536 } @jobs) {
     my ($program) = $text =~ m{(?<![\w.-])($copying)(?![\w.-])} or next;
     my ($client) = $text =~ m{(?<![\w.-])(proxmox-backup-client|borg(?:matic)?|restic|kopia|duplicity|rsnapshot)(?![\w.-])};
     # /etc/pve is a file system of its own, which most of them leave out unless it is named.
-    my $named = $text =~ m{/etc/pve|pve-cluster|config\.db};
+    my $named = sources($text) =~ m{/etc/pve|pve-cluster|config\.db};
     my @archives = $text =~ m{\.pxar:(\S+)}g;
     my $without = !$named && @archives && !grep { !m{^["']?/etc/?["']?$} } @archives;
     $others .= join("\t", $job, $client // $program, $without ? "without" : "perhaps") . "\n" if $named || $client;

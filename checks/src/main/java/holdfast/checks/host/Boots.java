@@ -16,11 +16,13 @@ import holdfast.checks.host.Startup.Loader;
 import holdfast.checks.host.Startup.Mount;
 import holdfast.checks.host.Startup.NodeName;
 import holdfast.policy.Policy;
+import holdfast.probe.Partial;
 import holdfast.probe.Probe;
 import holdfast.proxmox.ServiceState;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
+import holdfast.text.Shell;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -29,9 +31,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** After its next start the node is what it is now. */
+/** The configuration that the next boot reads has none of the known faults that keep a node down. */
 @CheckInfo(
-        title = "The node comes back after a reboot",
+        title = "Kernel, host name, mounts, network and services are set up for the next boot",
         problem = "The node may not come back after a reboot",
         severity = Severity.HIGH,
         proxmoxOnly = false,
@@ -43,7 +45,22 @@ import java.util.stream.Stream;
         })
 public final class Boots implements Check.OfNode<Boots.Facts> {
 
-    record Facts(Startup startup, Map<String, ServiceState> services) {}
+    record Facts(Startup startup, Map<String, ServiceState> services) implements Partial {
+        @Override
+        public List<String> unrecognized() {
+            return services.values().stream()
+                    .filter(service -> !(SERVICES.contains(service.id())
+                                    || service.id().matches("ssh\\.socket|proxmox-firewall\\.service"))
+                            || !service.active().matches("(?:in)?active|(?:de)?activating|reloading|refreshing|failed")
+                            || !(service.unitFile()
+                                            .matches("(?:enabled|masked)(?:-runtime)?|disabled|static|generated|alias")
+                                    || (service.unitFile().isEmpty() && !service.isActive())))
+                    .map(service ->
+                            "systemctl show: %s %s %s".formatted(service.id(), service.active(), service.unitFile()))
+                    .sorted()
+                    .toList();
+        }
+    }
 
     /** What a node of a cluster, or one of its own, is nothing without. */
     private static final List<String> SERVICES = List.of(
@@ -63,6 +80,9 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
      */
     private static final String SSH = "systemctl add-wants -q multi-user.target ssh.service";
 
+    /** Precedes the path of a file that corosync lacks. */
+    private static final String MISSING = "missing ";
+
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(Startup.PROBE, ServiceState.PROBE, Facts::new);
@@ -77,6 +97,9 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         List<Obstacle> obstacles = Stream.of(
                         kernel.obstacles().stream(),
                         startup.isProxmox() ? name(startup.name()).stream() : Stream.<Obstacle>empty(),
+                        startup.isProxmox() ? nextName(startup).stream() : Stream.<Obstacle>empty(),
+                        startup.isProxmox() ? corosync(startup, facts.services()).stream() : Stream.<Obstacle>empty(),
+                        startup.network().stream().flatMap(network -> network.obstacles(startup.name()).stream()),
                         // systemd leaves out devices in a container (systemd-fstab-generator(8)).
                         startup.isContainer() ? Stream.<Obstacle>empty() : mounts(startup.mounts()),
                         startup.isProxmox() && startup.isNetworkPending()
@@ -90,16 +113,17 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
             Obstacle worst = obstacles.get(0);
             return fail("%s%s", worst.words(), Plural.moreClauses(obstacles.size(), 1))
                     .severity(worst.severity())
-                    .expected("a start that ends where the node is now")
-                    .actual(
-                            obstacles.size() == 1
-                                    ? "something stands in its way"
-                                    : "%d things stand in its way".formatted(obstacles.size()))
+                    .expected("no fault in the configuration for the next boot")
+                    .actual(Plural.count(obstacles.size(), "fault"))
                     .evidence(obstacles.stream().map(Obstacle::words).toList())
                     .remedy(remedy(obstacles));
         }
         if (!kernel.unread().isEmpty()) {
             return unknown("%s", String.join("; ", kernel.unread()));
+        }
+        if (!startup.isContainer()
+                && startup.network().filter(NetworkConfig::isEmpty).isPresent()) {
+            return unknown("/etc/network/interfaces configures no address, and other network managers are not checked");
         }
         if (facts.services().get("ssh.service") == null) {
             return unknown("systemd says nothing of ssh.service");
@@ -109,7 +133,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     "neither GRUB nor proxmox-boot-tool starts this machine, and other boot loaders are not judged");
         }
         return pass(
-                "%s%s, and what the start needs is there",
+                "%s%s, and no fault was found in the configuration for the next boot",
                 kernel.words(),
                 startup.isProxmox() ? ", %s is %s".formatted(startup.name().text(), addresses(startup.name())) : "");
     }
@@ -137,6 +161,38 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                         "%s is not in /etc/hosts: while no name server answers, pmxcfs does not start".formatted(text),
                         Severity.MEDIUM,
                         hosts(text)));
+    }
+
+    private static Optional<Obstacle> nextName(Startup startup) {
+        String name = Clean.line(startup.name().text(), 64);
+        return startup.nextName().equals(startup.name().text())
+                ? Optional.empty()
+                : Optional.of(new Obstacle(
+                        "/etc/hostname has %s, but the node and its guests are registered as %s"
+                                .formatted(
+                                        startup.nextName().isEmpty()
+                                                ? "no name"
+                                                : "the name " + Clean.line(startup.nextName(), 64),
+                                        name),
+                        Severity.HIGH,
+                        refused(
+                                "the node may be in the middle of a rename",
+                                "restore the name: hostnamectl set-hostname " + Shell.word(name))));
+    }
+
+    private static Optional<Obstacle> corosync(Startup startup, Map<String, ServiceState> services) {
+        ServiceState service = services.get("corosync.service");
+        return startup.corosync()
+                .or(() -> Optional.of(MISSING + "/etc/corosync/corosync.conf")
+                        .filter(any -> service != null && service.isActive()))
+                .filter(state -> state.startsWith(MISSING))
+                .map(state -> new Obstacle(
+                        "%s is missing or too short, so corosync will not start"
+                                .formatted(Clean.line(state.substring(MISSING.length()), 100)),
+                        Severity.HIGH,
+                        refused(
+                                "the file must be the same as on the other members",
+                                "copy the file from another member")));
     }
 
     private static Remedy hosts(String name) {
@@ -200,7 +256,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     Severity.HIGH,
                     refused("somebody masked it, and may have had a reason", "systemctl unmask " + name)));
         }
-        if (service.isActive() && service.unitFile().equals("disabled")) {
+        if (service.isActive() && service.unitFile().matches("disabled|enabled-runtime")) {
             return Optional.of(new Obstacle(
                     "%s runs, but is disabled: the next start leaves it out".formatted(name),
                     Severity.HIGH,

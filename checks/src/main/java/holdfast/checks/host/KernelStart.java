@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Whether the kernel that should start does.
@@ -35,9 +36,6 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
     /** How {@code startup.pl} tells what a boot partition starts, among its files. */
     private static final String DEFAULT = "default ";
 
-    /** A menu entry by its id, as GRUB_DEFAULT has it: the operator's wish, too. */
-    private static final Pattern CHOSEN = Pattern.compile("gnulinux-([0-9][^>]*?)-(?:advanced|recovery)-[^>]*");
-
     private static final Change.Run REFRESH = new Change.Run(
             "proxmox-boot-tool refresh",
             "copy the kernels to every boot partition",
@@ -49,13 +47,8 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
             "update-grub", "write GRUB's menu anew", "", List.of("/boot/grub/grub.cfg"), Duration.ofMinutes(2));
 
     static KernelStart of(Startup startup) {
-        Optional<String> chosen = startup.loader() instanceof Loader.Grub(var choice, var entries)
-                ? Optional.of(CHOSEN.matcher(choice.substring(choice.lastIndexOf('>') + 1)))
-                        .filter(Matcher::matches)
-                        .map(match -> match.group(1))
-                        // GRUB starts its first entry where the chosen one is gone.
-                        .filter(entries::containsKey)
-                : Optional.empty();
+        Optional<String> chosen =
+                startup.loader() instanceof Loader.Grub(var menu) ? menu.chosenKernel() : Optional.empty();
         Optional<String> wanted = startup.pinned().or(() -> chosen).or(() -> newest(startup));
         if (wanted.isEmpty()) {
             return broken(new Obstacle(
@@ -90,7 +83,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         }
         return switch (startup.loader()) {
             case Loader.Partitions partitions -> partitions(kernel, startup, partitions);
-            case Loader.Grub grub -> grub(kernel, startup, chosen.isPresent(), grub);
+            case Loader.Grub(var menu) -> grub(kernel, startup, menu);
             case Loader.Other other -> new KernelStart(List.of(), List.of(), "");
         };
     }
@@ -115,6 +108,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         List<String> stale = new ArrayList<>();
         List<String> gone = new ArrayList<>();
         List<String> unread = new ArrayList<>();
+        Set<String> booted = new TreeSet<>();
         boolean starts = false;
         boolean isGrub = false;
         for (Map.Entry<String, Reading<Optional<Map<String, Long>>>> one :
@@ -130,10 +124,18 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                     }
                     Partition partition = new Partition(all.isUefi(), files.get());
                     isGrub |= partition.isGrub() && all.isUefi();
+                    Optional<GrubMenu> menu =
+                            Optional.ofNullable(all.menus().get(one.getKey())).filter(any -> partition.isGrub());
+                    String wanted = startup.pinned()
+                            .or(() -> menu.flatMap(GrubMenu::chosenKernel))
+                            .orElse(kernel);
                     Optional<String> lack = partition
-                            .lack(kernel, startup.kernels())
-                            .or(() -> partition.otherDefault(
-                                    kernel, startup.pinned().isPresent()));
+                            .lack(wanted, startup.kernels())
+                            .or(() -> partition.isGrub()
+                                    ? otherGrubDefault(wanted, menu, partition, startup)
+                                    : partition.otherDefault(
+                                            wanted, startup.pinned().isPresent()));
+                    booted.add(name(wanted));
                     lack.ifPresent(words -> stale.add("the boot partition %s %s".formatted(one.getKey(), words)));
                     starts |= lack.isEmpty() || partition.startsAnother(kernel);
                 }
@@ -166,11 +168,35 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                 unread,
                 "%s is on %s"
                         .formatted(
-                                name(kernel),
+                                String.join(" or ", booted),
                                 all.files().size() == 1
                                         ? "its boot partition"
                                         : "all %d boot partitions"
                                                 .formatted(all.files().size())));
+    }
+
+    /** What is wrong with the entry that GRUB starts from a boot partition. */
+    private static Optional<String> otherGrubDefault(
+            String kernel, Optional<GrubMenu> menu, Partition partition, Startup startup) {
+        if (menu.isEmpty()) {
+            return Optional.of("has no grub/grub.cfg");
+        }
+        if (!menu.get().unrecognized().isEmpty()) {
+            return Optional.empty();
+        }
+        GrubMenu.Entry entry = menu.get().started();
+        if (!isSame(entry.kernel(), kernel)) {
+            return Optional.of("starts %s, not %s".formatted(name(entry), name(kernel)));
+        }
+        return entry.hasInitrd()
+                ? partition.lack(entry.kernel(), startup.kernels())
+                : Optional.of("starts %s without its initial RAM disk".formatted(name(kernel)));
+    }
+
+    private static String name(GrubMenu.Entry entry) {
+        return entry.kernel().isEmpty()
+                ? "the entry '%s'".formatted(Clean.line(entry.title(), 80))
+                : name(entry.kernel());
     }
 
     /**
@@ -190,14 +216,14 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
 
         /** What systemd-boot starts instead: a pin, or its end, reaches the partition with the next refresh only. */
         Optional<String> otherDefault(String kernel, boolean isPinned) {
-            return isGrub()
-                    ? Optional.empty()
-                    : files.keySet().stream()
-                            .filter(file -> file.startsWith(DEFAULT))
-                            .map(file -> file.substring(DEFAULT.length()))
-                            .filter(entry -> !entry.contains(kernel) && (isPinned || !entry.contains("*")))
-                            .findFirst()
-                            .map(entry -> "starts %s, not %s".formatted(Clean.line(entry, 80), name(kernel)));
+            return files.keySet().stream()
+                    .filter(file -> file.startsWith(DEFAULT))
+                    .map(file -> file.substring(DEFAULT.length()))
+                    .findFirst()
+                    .or(() -> Optional.of("proxmox-*"))
+                    .filter(entry -> !entry.matches("proxmox-%s(?:\\.conf)?".formatted(Pattern.quote(kernel)))
+                            && (isPinned || !entry.matches("proxmox-\\*(?:\\.conf)?")))
+                    .map(entry -> "starts %s, not %s".formatted(Clean.line(entry, 80), name(kernel)));
         }
 
         /** What is wrong with a kernel there. A copy that has another size was cut off when the partition was full, or is old. */
@@ -231,43 +257,63 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         return one.replaceFirst("[-~+]bpo\\d+", "").equals(other.replaceFirst("[-~+]bpo\\d+", ""));
     }
 
-    private static KernelStart grub(String kernel, Startup startup, boolean isChosen, Loader.Grub grub) {
-        List<String> menu = List.copyOf(grub.entries().keySet());
-        String first = menu.isEmpty() ? "" : menu.get(0);
-        if (!grub.entries().getOrDefault(kernel, false)) {
+    private static KernelStart grub(String kernel, Startup startup, GrubMenu menu) {
+        if (!menu.unrecognized().isEmpty()) {
+            return new KernelStart(List.of(), List.of(), "");
+        }
+        List<String> kernels = menu.kernels();
+        if (!kernels.contains(kernel)) {
             return broken(new Obstacle(
-                    grub.entries().containsKey(kernel)
-                            ? "GRUB's menu starts %s without its initial RAM disk".formatted(name(kernel))
-                            : "GRUB's menu does not have %s%s"
-                                    .formatted(
-                                            name(kernel),
-                                            menu.isEmpty()
-                                                    ? ", nor any other"
-                                                    : ", only "
-                                                            + menu.stream()
-                                                                    .map(one -> Clean.line(one, 60))
-                                                                    .collect(Collectors.joining(", "))),
-                    menu.stream().anyMatch(one -> startup.kernels().containsKey(IMAGE + one))
+                    "GRUB's menu does not have %s%s"
+                            .formatted(
+                                    name(kernel),
+                                    kernels.isEmpty()
+                                            ? ", nor any other"
+                                            : ", only " + Clean.line(String.join(", ", kernels), 300)),
+                    kernels.stream().anyMatch(one -> startup.kernels().containsKey(IMAGE + one))
                             ? Severity.MEDIUM
                             : Severity.HIGH,
                     Remedy.steps(UPDATE_GRUB)));
         }
-        if (grub.choice().equals("0") && !isChosen && startup.pinned().isEmpty() && !isSame(first, kernel)) {
-            return broken(
-                    startup.kernels().containsKey(IMAGE + first) && !first.endsWith("-pve")
-                            ? new Obstacle(
-                                    "GRUB starts %s, which is not Proxmox VE's".formatted(name(first)),
-                                    Severity.MEDIUM,
-                                    refused(
-                                            "which packages are to go, only a person can tell",
-                                            "remove Debian's kernels, as the Administration Guide tells: apt remove linux-image-amd64 "
-                                                    + Shell.word("linux-image-" + first),
-                                            "update-grub"))
-                            : new Obstacle(
-                                    "GRUB starts %s, not %s".formatted(name(first), name(kernel)),
-                                    startup.kernels().containsKey(IMAGE + first) ? Severity.MEDIUM : Severity.HIGH,
-                                    Remedy.steps(UPDATE_GRUB)));
+        GrubMenu.Entry entry = menu.started();
+        boolean isInstalled =
+                Stream.of(IMAGE, DISK).allMatch(file -> startup.kernels().getOrDefault(file + entry.kernel(), 0L) > 0);
+        Severity severity = isInstalled && entry.hasInitrd() ? Severity.MEDIUM : Severity.HIGH;
+        if (isInstalled && isSame(entry.kernel(), kernel)) {
+            return entry.hasInitrd()
+                    ? new KernelStart(List.of(), List.of(), "GRUB starts " + name(entry))
+                    : broken(new Obstacle(
+                            "GRUB's menu starts %s without its initial RAM disk".formatted(name(entry)),
+                            severity,
+                            Remedy.steps(UPDATE_GRUB)));
         }
-        return new KernelStart(List.of(), List.of(), "GRUB has " + name(kernel));
+        String other = "GRUB starts %s, not %s".formatted(name(entry), name(kernel));
+        if (startup.pinned().isPresent()) {
+            return broken(new Obstacle(
+                    other + ", which is pinned",
+                    severity,
+                    refused(
+                            "the pin and GRUB's default entry disagree",
+                            "pin the kernel again: proxmox-boot-tool kernel pin " + Shell.word(kernel))));
+        }
+        if (entry.kernel().isEmpty()) {
+            return broken(new Obstacle(
+                    other,
+                    severity,
+                    refused(
+                            "the default entry may have been chosen on purpose",
+                            "correct GRUB_DEFAULT in /etc/default/grub, then run: update-grub")));
+        }
+        return broken(
+                isInstalled && startup.isProxmox() && !entry.kernel().endsWith("-pve")
+                        ? new Obstacle(
+                                "GRUB starts %s, which is not Proxmox VE's".formatted(name(entry)),
+                                severity,
+                                refused(
+                                        "removing packages is a manual step",
+                                        "remove Debian's kernels: apt remove linux-image-amd64 "
+                                                + Shell.word("linux-image-" + entry.kernel()),
+                                        "update-grub"))
+                        : new Obstacle(other, severity, Remedy.steps(UPDATE_GRUB)));
     }
 }

@@ -1,5 +1,7 @@
 package holdfast.checks.host;
 
+import holdfast.probe.ExpectedLines;
+import holdfast.probe.Partial;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the next start of a node hangs on.
@@ -20,6 +23,9 @@ import java.util.stream.Collectors;
  * @param isContainer whether another machine's kernel runs it
  * @param isProxmox whether pmxcfs is installed, which has to find the node's address by its name
  * @param name the node's own name
+ * @param nextName the host name in {@code /etc/hostname}, without a domain
+ * @param corosync the state of corosync's key; empty without a {@code corosync.conf}
+ * @param network the contents of {@code /etc/network/interfaces}; read on Proxmox VE only
  * @param mounts the lines of {@code /etc/fstab}
  * @param isNetworkPending whether other network settings take the place of these with the next start
  * @param kernels the kernels and initial RAM disks in {@code /boot}, by their files' names, with their sizes
@@ -30,11 +36,15 @@ record Startup(
         boolean isContainer,
         boolean isProxmox,
         NodeName name,
+        String nextName,
+        Optional<String> corosync,
+        Optional<NetworkConfig> network,
         List<Mount> mounts,
         boolean isNetworkPending,
         Map<String, Long> kernels,
         Optional<String> pinned,
-        Loader loader) {
+        Loader loader)
+        implements Partial {
 
     /**
      * A name and what it means.
@@ -85,26 +95,69 @@ record Startup(
          * @param isUefi whether the machine was started by UEFI
          * @param files what each of them holds, by the files' paths in small letters with their sizes; empty where the
          *     partition is not there
+         * @param menus GRUB's menu on those that have one
          */
-        record Partitions(boolean isUefi, Map<String, Reading<Optional<Map<String, Long>>>> files) implements Loader {}
+        record Partitions(
+                boolean isUefi, Map<String, Reading<Optional<Map<String, Long>>>> files, Map<String, GrubMenu> menus)
+                implements Loader {}
 
-        /**
-         * GRUB with its own configuration.
-         *
-         * @param choice the entry that it starts, as the configuration says it
-         * @param entries the kernels in the order of its menu, and whether an initial RAM disk goes with each
-         */
-        record Grub(String choice, Map<String, Boolean> entries) implements Loader {}
+        /** GRUB with its configuration in {@code /boot}. */
+        record Grub(GrubMenu menu) implements Loader {}
 
         /** Another one. */
         record Other() implements Loader {}
     }
 
-    static final Probe<Startup> PROBE = Probe.command(
+    private static final String FILE_SYSTEMS =
+            "ext[234]|xfs|btrfs|zfs|f2fs|jfs|bcachefs|vfat|exfat|ntfs.*|iso9660|udf|squashfs|overlay|virtiofs|9p"
+                    + "|ocfs2|gfs2|lustre|davfs|fuse.*|mergerfs|auto|none|bind|proc|(?:sys|tmp|devtmp|ram|hugetlb|efivar|debug|trace|config|security)fs|devpts|cgroup2?|bpf|mqueue";
+
+    static final Probe<Startup> PROBE = ExpectedLines.of(
+            Probe.command(
+                    "host.startup",
+                    Perl.command(ScriptFile.beside(Startup.class, "startup.pl")),
+                    Duration.ofSeconds(10),
+                    output -> of(Sections.parse(output.stdout()).finished())),
             "host.startup",
-            Perl.command(ScriptFile.beside(Startup.class, "startup.pl")),
-            Duration.ofSeconds(10),
-            output -> of(Sections.parse(output.stdout()).finished()));
+            Map.of(
+                    "container",
+                    "\\S+",
+                    "hosts",
+                    "[0-9a-fA-F.:]+",
+                    "own",
+                    "[0-9a-f.:]+",
+                    "fstab",
+                    "(?:there|missing)\t(?:mounted|apart)(?:\t[^\t]*){4}",
+                    "network",
+                    "same|other",
+                    "pinned",
+                    "\\S+",
+                    "corosync",
+                    "no key needed|key present|missing .+",
+                    "links",
+                    "\\S+ (?:bridge|bond|other)",
+                    "boot",
+                    "\\d+ (?:vmlinuz|initrd\\.img)-.+"));
+
+    @Override
+    public List<String> unrecognized() {
+        Stream<GrubMenu> menus = switch (loader) {
+            case Loader.Grub(var menu) -> Stream.of(menu);
+            case Loader.Partitions partitions -> partitions.menus().values().stream();
+            case Loader.Other other -> Stream.empty();
+        };
+        return Stream.of(
+                        corosync.filter(String::isBlank).map(any -> "the state of corosync's key is empty").stream(),
+                        network.stream().flatMap(config -> config.unrecognized().stream()),
+                        menus.filter(menu -> !isContainer).flatMap(menu -> menu.unrecognized().stream()),
+                        mounts.stream()
+                                .filter(mount -> !isContainer && mount.isNeeded())
+                                .filter(mount -> !Stream.of(mount.type().split(","))
+                                        .allMatch(type -> type.matches(FILE_SYSTEMS)))
+                                .map(mount -> "/etc/fstab: type %s at %s".formatted(mount.type(), mount.place())))
+                .flatMap(lines -> lines)
+                .toList();
+    }
 
     Startup {
         mounts = List.copyOf(mounts);
@@ -112,6 +165,7 @@ record Startup(
     }
 
     private static Startup of(Sections sections) {
+        boolean isProxmox = is(sections, "proxmox");
         boolean isInHosts = !needed(sections, "hosts").isBlank();
         String resolved = isInHosts
                 ? needed(sections, "hosts")
@@ -119,12 +173,17 @@ record Startup(
                 : sections.section("resolved").map(Sections.Section::text).orElse("");
         return new Startup(
                 is(sections, "container"),
-                is(sections, "proxmox"),
+                isProxmox,
                 new NodeName(
                         needed(sections, "name").strip(),
                         isInHosts || is(sections, "fallback"),
                         addresses(resolved),
                         addresses(needed(sections, "own"))),
+                needed(sections, "next-name").strip(),
+                isProxmox ? known(sections.file("corosync")) : Optional.empty(),
+                isProxmox
+                        ? Optional.of(NetworkConfig.parse(needed(sections, "interfaces"), needed(sections, "links")))
+                        : Optional.empty(),
                 needed(sections, "fstab")
                         .lines()
                         .map(line -> line.split("\t", -1))
@@ -155,32 +214,16 @@ record Startup(
                     .filter(line -> !line.isBlank())
                     .forEach(partition -> files.put(
                             partition, sections.file(partition).then(text -> Reading.known(text.map(Startup::sizes)))));
-            return new Loader.Partitions(is(sections, "uefi"), files);
+            Map<String, GrubMenu> menus = new LinkedHashMap<>();
+            files.keySet().stream()
+                    .filter(partition -> sections.section(partition + " grub").isPresent())
+                    .forEach(partition -> menus.put(partition, GrubMenu.parse(needed(sections, partition + " grub"))));
+            return new Loader.Partitions(is(sections, "uefi"), files, menus);
         }
         if (sections.section("grub").isEmpty()) {
             return new Loader.Other();
         }
-        String choice = "";
-        Map<String, Boolean> entries = new LinkedHashMap<>();
-        String last = "";
-        for (String line : file(sections, "grub").lines().toList()) {
-            String[] words = line.split(" ", 2);
-            switch (words[0]) {
-                // The one behind "else": the first is for an entry that was chosen for one start.
-                case "default" -> choice = words[1];
-                case "linux" -> {
-                    last = words[1];
-                    entries.putIfAbsent(last, false);
-                }
-                case "initrd" -> {
-                    if (words[1].equals(last)) {
-                        entries.put(last, true);
-                    }
-                }
-                default -> {}
-            }
-        }
-        return new Loader.Grub(choice, entries);
+        return new Loader.Grub(GrubMenu.parse(file(sections, "grub")));
     }
 
     private static Map<String, Long> sizes(String text) {

@@ -18,15 +18,19 @@ sub boot_partition {
     die "$device: not a FAT32 file system\n" unless substr($head, 82, 5) eq "FAT32" && $sector && $sectors && $tables;
     my ($table, $size) = ($reserved * $sector, $sectors * $sector);
     my $data = $table + $tables * $long * $sector;
-    my $entries = sub {
+    my $chain = sub {
         my ($cluster) = @_;
-        my ($bytes, $count, $name, %found) = ("", 0, "");
+        my ($bytes, $count) = ("", 0);
         while ($cluster >= 2 && $cluster < 0x0ffffff7) {
-            die "$device: a directory without an end\n" if ++$count > 256;
+            die "$device: a directory or file is too long\n" if ++$count > 1024;
             $bytes .= $at->($data + ($cluster - 2) * $size, $size);
             $cluster = unpack("V", $at->($table + 4 * $cluster, 4)) & 0x0fffffff;
         }
-        for (unpack "(a32)*", $bytes) {
+        return $bytes;
+    };
+    my $entries = sub {
+        my ($name, %found) = ("");
+        for (unpack "(a32)*", $chain->($_[0])) {
             my ($first, $kind) = unpack "C x10 C", $_;
             last if !$first;
             if ($first != 0xe5 && ($kind & 0x3f) == 0x0f) {
@@ -42,7 +46,7 @@ sub boot_partition {
         }
         return \%found;
     };
-    my $list = "";
+    my ($list, $environment, $menu) = ("", "");
     my $walk;
     $walk = sub {
         my ($path, $cluster) = @_;
@@ -51,20 +55,74 @@ sub boot_partition {
             my ($folder, $start, $bytes) = @{ $found->{$_} };
             if (!$folder) {
                 $list .= "$bytes $path$_\n";
+                $environment = substr($chain->($start), 0, $bytes) if "$path$_" eq "grub/grubenv";
+                $menu = substr($chain->($start), 0, $bytes) if "$path$_" eq "grub/grub.cfg";
                 # What systemd-boot starts.
-                $list .= "0 default $1\n" if "$path$_" eq "loader/loader.conf" && $start >= 2 && $at->($data + ($start - 2) * $size, $size) =~ /^\s*default\s+(\S+)/m;
+                $list .= "0 default $1\n" if "$path$_" eq "loader/loader.conf" && substr($chain->($start), 0, $bytes) =~ /^\s*default\s+(\S+)/m;
             }
-            elsif ("$path$_" =~ m{^(?:efi|efi/proxmox(?:/[^/]+)?|loader|loader/entries)$}) { $walk->("$path$_/", $start) }
+            elsif ("$path$_" =~ m{^(?:grub|efi|efi/proxmox(?:/[^/]+)?|loader|loader/entries)$}) { $walk->("$path$_/", $start) }
         }
     };
     $walk->("", $root);
-    return $list;
+    return ($list, defined $menu ? grub_menu($menu, $environment) : undef);
+}
+
+# The structure of a grub.cfg, without kernel parameters and passwords. GrubMenu.java describes the rows.
+sub grub_menu {
+    my ($text, $environment) = @_;
+    my ($rows, @open) = join "", map { s/=/ /r . "\n" } $environment =~ /^((?:saved|next)_entry=.+)$/mg;
+    my $word = qr/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/;
+    my $unquote = sub { $_[0] =~ s/'([^']*)'|"([^"]*)"|\\(.)/$+/gr =~ tr/\t/ /r };
+    for (split /\n/, $text) {
+        next if /^\s*#/;
+        if (my ($kind, $title) = /^\s*(menuentry|submenu)\s+($word)/) {
+            my ($id) = /(?:\$menuentry_id_option|--id)[\s=]+($word)/;
+            $rows .= "$kind " . $unquote->($title) . "\t" . $unquote->($id // "") . "\n";
+            if (/\}\s*$/) { $rows .= "end\n" } else { push @open, 1 }
+        }
+        elsif (/^\s*function\s.*\{\s*$/) { push @open, 0 }
+        elsif (/^\s*\}/) { $rows .= "end\n" if pop @open }
+        elsif (!@open && /^\s*(?:set\s+)?default=($word)/) { $rows .= "default " . $unquote->($1) . "\n" }
+        elsif (!@open && /^\s*(?:configfile|blscfg)\b/) { $rows .= "configfile\n" }
+        elsif (/^\s*linux(?:16|efi)?\s+\S*vmlinuz-(\S+)/) { $rows .= "linux $1\n" }
+        elsif (/^\s*initrd(?:16|efi)?\s.*initrd\.img-(\S+)/) { $rows .= "initrd $1\n" }
+    }
+    return $rows;
+}
+
+# The lines of an interfaces(5) file and of those that it includes. Only the options that are evaluated keep their values: others may be secret.
+sub interfaces {
+    my ($file, $depth) = @_;
+    my $rows = "";
+    for (split /\n/, needed($file) =~ s/\\\n/ /gr) {
+        my ($key, @values) = split;
+        next if !defined $key || $key =~ /^#/;
+        $key =~ tr/_/-/;
+        if ($key =~ /^source(-directory)?$/ && $depth < 8) {
+            my $suffix = $1 ? "/*" : "";
+            $rows .= interfaces($_, $depth + 1) for grep { -f } map { matching((m{^/} ? "" : $file =~ s{[^/]*$}{}r) . $_ . $suffix) } @values;
+        }
+        elsif ($key =~ /^(?:auto|allow-\w+|iface|address|bridge-ports|(?:bond-)?slaves|bond-master|ovs-(?:ports|bonds|type)|vlan-raw-device)$/) { $rows .= "$key @values\n" =~ s/ #.*//r }
+        elsif ($key =~ /^(?:pre-|post-)?up$/ && "@values" =~ m{\bip (?:-[46] )?a\w* add ([0-9a-fA-F.:/]+)}) { $rows .= "address $1\n" }
+        else { $rows .= substr($key, 0, 40) . "\n" }
+    }
+    return $rows;
+}
+
+# The files that match a pattern. The usual patterns need no module.
+sub matching {
+    my ($directory, $pattern) = $_[0] =~ m{^(.*)/([^/]*)$};
+    if ($directory =~ /[*?\[]/ || $pattern =~ /[?\[]/) { require File::Glob; return File::Glob::bsd_glob($_[0]) }
+    opendir(my $all, $directory) or return;
+    $pattern = join ".*", map { quotemeta } split /\*/, $pattern, -1;
+    return map { "$directory/$_" } sort grep { /^(?!\.)$pattern$/ } readdir $all;
 }
 
 contents("container", "/run/systemd/container");
 section("proxmox", "", -e "/usr/bin/pmxcfs" ? 0 : 1);
 my ($me) = first_line("/proc/sys/kernel/hostname") =~ /^([^.\s]+)/ or give_up("the node has no name");
 section("name", $me);
+section("next-name", (needed("/etc/hostname") =~ /^\s*([^#.\s]+)/m)[0]);
 my $named = join "", map { /^\s*([0-9a-fA-F:.]+)\s(?:[^#]*\s)?\Q$me\E(?=[\s#]|$)/i ? "$1\n" : () } split /\n/, needed("/etc/hosts");
 section("hosts", $named);
 told("resolved", "getent", "ahosts", $me) unless $named;
@@ -91,6 +149,26 @@ for (split /\n/, needed("/etc/fstab")) {
     $mounts .= join("\t", $there ? "there" : "missing", $mounted{ ($where // "") =~ s{(?<=.)/+$}{}r } ? "mounted" : "apart", $relaxed, $type // "", $there ? "-" : $what, $where // "none") . "\n";
 }
 section("fstab", $mounts);
+if (-e "/usr/bin/pmxcfs") {
+    my $interfaces = interfaces("/etc/network/interfaces", 0);
+    section("interfaces", $interfaces);
+    opendir(my $links, "/sys/class/net") or give_up("/sys/class/net: $!");
+    my %named = map { ($_ => 1, s/[.:].*//r => 1) } split " ", $interfaces;
+    my %links = map { ($_ => -d "/sys/class/net/$_/bridge" ? "bridge" : -d "/sys/class/net/$_/bonding" ? "bond" : "other") } grep { $named{$_} && !/^\./ } readdir $links;
+    # Only netlink knows alternative names.
+    if (grep { !$links{$_} } $interfaces =~ / (e(?:n|th)\w+)/g) {
+        $links{$_} = "other" for grep { $named{$_} } (output("ip", "-o", "link"))[0] =~ /\baltname (\S+)/g;
+    }
+    section("links", join "", map { "$_ $links{$_}\n" } sort keys %links);
+    # Corosync needs a key of at least 128 bytes if it encrypts or authenticates (corosync.conf(5)).
+    contents("corosync", "/etc/corosync/corosync.conf", sub {
+        my %option = $_[0] =~ /^\s*(secauth|crypto_cipher|crypto_hash|keyfile|key)\s*:\s*(\S+)/mg;
+        my $default = ($option{secauth} // "") eq "on" ? "on" : "none";
+        return "no key needed" if $option{key} || !grep { ($_ // $default) ne "none" } @option{qw(crypto_cipher crypto_hash)};
+        my $key = $option{keyfile} // "/etc/corosync/authkey";
+        return ((-s $key || 0) >= 128 ? "key present" : "missing $key");
+    });
+}
 # Proxmox VE's own service puts it in the place of the other one with the next start.
 if (-e "/etc/network/interfaces.new") { section("network", needed("/etc/network/interfaces.new") eq needed("/etc/network/interfaces") ? "same" : "other") } else { absent("network") }
 
@@ -99,21 +177,16 @@ section("boot", join "\n", map { (-s "/boot/$_" || 0) . " $_" } sort grep { /^(?
 section("pinned", first_line("/etc/kernel/next-boot-pin") || first_line("/etc/kernel/proxmox-boot-pin"));
 section("uefi", "", -d "/sys/firmware/efi" ? 0 : 1);
 if (-e "/etc/kernel/proxmox-boot-uuids") {
-    my @partitions = needed("/etc/kernel/proxmox-boot-uuids") =~ /^\s*([0-9a-fA-F]{4}-[0-9a-fA-F]{4})\s*$/mg;
+    my @partitions = needed("/etc/kernel/proxmox-boot-uuids") =~ /^\s*([^#\s].*?)\s*$/mg;
     section("partitions", join "\n", @partitions);
-    for my $partition (@partitions) {
+    for my $partition (grep { /^[0-9a-fA-F]{4}-[0-9a-fA-F]{4}$/ } @partitions) {
         my $device = "/dev/disk/by-uuid/$partition";
         if (!-e $device) { absent($partition); next }
-        my $files = eval { boot_partition($device) };
+        my ($files, $menu) = eval { boot_partition($device) };
         section($partition, $files // $@, defined $files ? 0 : 1);
+        section("$partition grub", $menu) if defined $menu;
     }
 } elsif (-d "/boot/grub") {
-    contents("grub", "/boot/grub/grub.cfg", sub {
-        join "", map {
-            /^\s*set default="([^"]*)"/ ? "default $1\n"
-                : /^\s*linux(?:16|efi)?\s+\S*vmlinuz-(\S+)/ ? "linux $1\n"
-                : /^\s*initrd(?:16|efi)?\s.*initrd\.img-(\S+)/ ? "initrd $1\n" : ()
-        } split /\n/, $_[0];
-    });
+    contents("grub", "/boot/grub/grub.cfg", sub { grub_menu($_[0] . needed("/boot/grub/custom.cfg"), needed("/boot/grub/grubenv")) });
 }
 section("finished");

@@ -1,82 +1,140 @@
 package holdfast.checks.storage;
 
+import holdfast.check.Severity;
+import holdfast.probe.Partial;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.Recall;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.text.Clean;
+import holdfast.text.Shell;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * What disks and ZFS's pools say of themselves when they are asked. That wakes their firmware, and takes a node far longer than to
- * read files.
+ * The SMART status of disks and the status of ZFS pools. These queries are slow, so a result without faults is cached for the day.
  *
- * @param failing the disks that expect to fail
- * @param well how many say that they are well
- * @param silent how many say nothing: asleep, virtual, or behind a controller
- * @param full how much of each ZFS pool is in use, in percent
- * @param pools what {@code zpool status -x} says where not all is well; empty otherwise
+ * @param healthy the number of disks that passed their self-assessment
+ * @param silent the number of disks without one: asleep, virtual, or behind a controller
+ * @param pools the ZFS pools whose usage is known
+ * @param zfs kept apart from {@code smart}, because a container ignores its host's pools
  */
-record DiskHealth(List<String> failing, int well, int silent, String pools, Map<String, Integer> full) {
+record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Health zfs) implements Partial {
 
-    /** The bits of smartctl's status for a disk that fails, and for values below what its maker allows. */
+    /** The bits of smartctl's exit status for a failing disk and for attributes below their thresholds. */
     private static final int FAILING = 8 | 16;
 
-    /** Those for a disk that did not answer. */
+    /** Those for a disk that did not respond. */
     private static final int SILENT = 1 | 2 | 4;
+
+    /** The highest exit status of {@code smartctl -H}. */
+    private static final int HIGHEST = 63;
+
+    private static final Pattern DISK = Pattern.compile("(\\S+) (\\d{1,3})");
+    private static final Pattern USAGE = Pattern.compile("(.+)\t(\\d{1,3})");
+    private static final Pattern STATUS = Pattern.compile("(?s)status: (.*?)(?:\\.\\s|$)");
+
+    /** Conditions that endanger no data. ZFS reports only one condition of a pool, so they can hide errors. */
+    private static final Pattern HARMLESS = Pattern.compile(
+            "One or more devices are configured to use a non-native block size|Mismatch between pool hostid and system hostid on imported pool");
+
+    private static final Pattern ERRORS = Pattern.compile(
+            "(?m)^errors: (?!No known data errors).*|^\\s+\\S+ +(?:ONLINE +(?!0 +0 +0\\b)\\d.*|(?:DEGRADED|FAULTED|OFFLINE|REMOVED|UNAVAIL)\\b.*)");
 
     static final Probe<DiskHealth> PROBE = Probe.recalling(
             Probe.command(
                     "storage.disks",
                     Perl.command(ScriptFile.beside(DiskHealth.class, "disks.pl")),
                     Duration.ofSeconds(30),
-                    output -> of(Sections.parse(output.stdout()).finished())),
-            new Recall.Daily(answer -> of(Sections.parse(answer)).isWell()));
+                    output -> of(output.stdout())),
+            new Recall.Daily(output -> of(output).isFaultless()));
 
-    DiskHealth {
-        failing = List.copyOf(failing);
-        full = Map.copyOf(full);
+    @Override
+    public List<String> unrecognized() {
+        return Stream.concat(smart.unrecognized().stream(), zfs.unrecognized().stream())
+                .toList();
     }
 
-    /** What is wrong is asked about again, since somebody may have mended it. */
-    private boolean isWell() {
-        return failing.isEmpty() && pools.isEmpty();
+    private boolean isFaultless() {
+        return smart.faults().isEmpty()
+                && zfs.faults().isEmpty()
+                && unrecognized().isEmpty();
     }
 
-    private static DiskHealth of(Sections sections) {
-        List<String> failing = new ArrayList<>();
-        int well = 0;
+    private static DiskHealth of(String output) {
+        Sections sections = Sections.parse(output).finished();
+        Health smart = new Health();
+        int healthy = 0;
         int silent = 0;
-        for (String line : StorageState.file(sections, "disks")
-                .lines()
-                .filter(line -> !line.isBlank())
-                .toList()) {
-            String[] words = line.split(" ");
-            int status = Integer.parseInt(words[1]);
-            if (status < 124 && (status & FAILING) != 0) {
-                failing.add(words[0]);
-            } else if (status >= 124 || (status & SILENT) != 0) {
+        for (String line : smart.text(sections, "disks").orElse("").lines().toList()) {
+            Matcher disk = DISK.matcher(line);
+            int status = disk.matches() ? Integer.parseInt(disk.group(2)) : -1;
+            if (status < 0 || status > HIGHEST) {
+                smart.unrecognized(
+                        "smartctl",
+                        line.replace(" 124", " timed out").replace(" 127", " was not checked: install smartmontools"));
+            } else if ((status & FAILING) != 0) {
+                smart.fault(
+                        Severity.HIGH,
+                        "the disk %s expects to fail soon".formatted(Clean.line(disk.group(1), 20)),
+                        "show its SMART data: smartctl -a " + Shell.word("/dev/" + disk.group(1)),
+                        "back up its data, then replace it");
+            } else if ((status & SILENT) != 0) {
                 silent++;
             } else {
-                well++;
+                healthy++;
             }
         }
-        String pools = StorageState.file(sections, "pools").strip();
-        Map<String, Integer> full = new TreeMap<>();
-        StorageState.file(sections, "full")
-                .lines()
-                .map(line -> line.split("\t"))
-                .filter(words -> words.length == 2 && words[1].matches("\\d{1,3}"))
-                .forEach(words -> full.put(words[0], Integer.valueOf(words[1])));
-        return new DiskHealth(
-                failing,
-                well,
-                silent,
-                pools.equals("all pools are healthy") || pools.equals("no pools available") ? "" : pools,
-                full);
+        Health zfs = new Health();
+        zfs.text(sections, "pools").ifPresent(text -> status(text, zfs));
+        List<String> pools = new ArrayList<>();
+        zfs.eachLine(sections, "full", line -> {
+            Matcher pool = USAGE.matcher(line);
+            if (pool.matches()) {
+                pools.add(pool.group(1));
+                zfs.usage(
+                        "the pool " + Clean.line(pool.group(1), 60),
+                        Integer.parseInt(pool.group(2)),
+                        "show what uses the space: zfs list -o space -r " + Shell.word(pool.group(1)));
+            } else if (!line.equals("no pools available")) {
+                zfs.unrecognized("zpool list", line);
+            }
+        });
+        return new DiskHealth(healthy, silent, smart, List.copyOf(pools), zfs);
+    }
+
+    /** {@code zpool status -x} lists only pools with a problem. */
+    private static void status(String text, Health health) {
+        if (text.strip().matches("all pools are healthy|no pools available")) {
+            return;
+        }
+        List<String> blocks = List.of(text.split("(?m)^\\s*pool: ", -1));
+        if (blocks.size() == 1 || !blocks.getFirst().isBlank()) {
+            health.unrecognized("zpool status -x", text.isBlank() ? "no output" : blocks.getFirst());
+        }
+        for (String block : blocks.subList(1, blocks.size())) {
+            String pool = Clean.line(block.lines().findFirst().orElse("").strip(), 60);
+            Matcher status = STATUS.matcher(block);
+            String problem = status.find() ? status.group(1).replaceAll("\\s+", " ") : "no reason is given";
+            if (HARMLESS.matcher(problem).matches()) {
+                Matcher errors = ERRORS.matcher(block);
+                if (!errors.find()) {
+                    if (!block.contains("errors: No known data errors")) {
+                        health.unrecognized("zpool status -x", "no error summary for " + pool);
+                    }
+                    continue;
+                }
+                problem = errors.group().strip().replaceAll("\\s+", " ");
+            }
+            health.fault(
+                    Severity.MEDIUM,
+                    "ZFS reports a problem with the pool %s: %s".formatted(pool, Clean.line(problem, 200)),
+                    "show the details: zpool status -v");
+        }
     }
 }

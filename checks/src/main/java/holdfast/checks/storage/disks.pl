@@ -1,21 +1,23 @@
-# What disks and pools say of themselves when they are asked: that takes them a while. Given: sections.pl.
+# The SMART status of disks and the status of ZFS pools. Given: sections.pl.
 $patience = 8;
 sub entries { opendir(my $all, $_[0]) or return; return grep { !/^\./ } sort readdir $all }
+my @disks = -e "/run/systemd/container" ? () : grep { /^(?:sd[a-z]+|nvme\d+n\d+)$/ } entries("/sys/block");
+my $zfs = "/proc/spl/kstat/zfs";
+my @states = ("/proc/sys/kernel/random/boot_id", map({ ("/sys/block/$_/diskseq", "/sys/block/$_/device/state") } @disks), map { "$zfs/$_/state" } entries($zfs));
+inputs(\"@disks", installed("smartctl"), "/etc/zfs/zpool.cache", map { -e $_ ? \($_ . (slurp($_) // "")) : () } @states);
 my $disks = "";
-if (!-e "/run/systemd/container") {
-    for my $disk (grep { /^(?:sd[a-z]+|nvme\d+n\d+)$/ } entries("/sys/block")) {
-        # One that sleeps is left asleep. The status says all that counts (smartctl(8), EXIT STATUS).
-        # One path of several to a disk elsewhere tells no more than the others.
-        next if grep { (slurp("/sys/block/$_/dm/uuid") // "") =~ /^mpath-/ } entries("/sys/block/$disk/holders");
-        my ($text, $status) = output("smartctl", "-n", "standby", "-H", "/dev/$disk");
-        # An NVMe disk that is warm counts as one that fails there (smartmontools, nvmeprint.cpp).
-        my @reasons = $text =~ /^- (.+)$/mg;
-        $status &= ~8 if @reasons && !grep { !/^temperature/ } @reasons;
-        $disks .= "$disk $status\n";
-    }
+for my $disk (@disks) {
+    # The paths of a multipath device lead to remote storage.
+    next if grep { (slurp("/sys/block/$_/dm/uuid") // "") =~ /^mpath-/ } entries("/sys/block/$disk/holders");
+    # A sleeping disk is not woken. The exit status has the result (smartctl(8), EXIT STATUS).
+    my ($text, $status) = output("smartctl", "-n", "standby", "-H", "/dev/$disk");
+    # smartctl also reports a hot NVMe disk as failing (smartmontools, nvmeprint.cpp).
+    my @reasons = $text =~ /^- (.+)$/mg;
+    $status &= ~8 if $status < 124 && @reasons && !grep { !/^temperature/ } @reasons;
+    $disks .= "$disk $status\n";
 }
 section("disks", $disks);
-if (entries("/proc/spl/kstat/zfs")) {
+if (entries($zfs)) {
     told("pools", "zpool", "status", "-x");
     told("full", "zpool", "list", "-H", "-p", "-o", "name,capacity");
 } else { absent("pools"); absent("full") }

@@ -105,9 +105,9 @@ final class BackupNode {
                                 + finished())
                 .answers(
                         "backup.stored",
-                        String.join("\n", rows)
-                                + (rows.isEmpty() ? "" : "\n")
-                                + (guests.isEmpty() ? "" : "known\t100\nknown\t101\n")
-                                + "end\n");
+                        section(
+                                        "backups",
+                                        String.join("\n", rows) + (guests.isEmpty() ? "" : "\nknown\t100\nknown\t101"))
+                                + finished());
     }
 }

@@ -16,9 +16,9 @@ final class EncryptionTest {
 
     @Test
     void whatStaysInTheHouseNeedsNoKey() {
-        for (String address : new String[] {"192.168.1.5", "10.0.0.1", "100.70.1.1", "fd00::1", "pbs.lan"}) {
+        for (String address : new String[] {"192.168.1.5", "10.0.0.1", "100.70.1.1", "fd00::1"}) {
             on(new BackupNode(1).server("pbs", address, "-").backup("pbs", 100, 1))
-                    .skips("no storage for backups is known to be outside of the house");
+                    .skips("no backup storage has a public address");
         }
     }
 
@@ -38,7 +38,9 @@ final class EncryptionTest {
         BackupNode node = new BackupNode(1).server("pbs", "2001:db8::5", KEY).encrypted("pbs", 100, 1);
         on(node).fails("the key of the backups on pbs is in the cluster, and nobody says that it is anywhere else")
                 .advising("key paperkey /etc/pve/priv/storage/pbs.enc");
-        on(node).under("backup: { kept_keys: ['4a:5b:6c:7d:8e:9f:a0:b1'] }").passes("the keys are kept elsewhere");
+        on(node).under("backup: { kept_keys: ['4a:5b:6c:7d:8e:9f:a0:b1'] }")
+                .passes("listed in backup.kept_keys")
+                .detectsMutations();
         on(node).under("backup: { kept_keys: ['" + KEY + "'] }").passes();
         on(node).under("backup: { kept_keys: ['aa:5b:6c:7d:8e:9f:a0:b1'] }").fails("nobody says");
         on(new BackupNode(1)
@@ -75,5 +77,10 @@ final class EncryptionTest {
         on(new BackupNode(1).server("pbs", "8.8.4.4", "-").encrypted("pbs", 100, 1))
                 .fails("pbs holds encrypted backups, but has no key")
                 .advising("pvesm set pbs --encryption-key KEY_FILE");
+    }
+
+    @Test
+    void serverThatDoesNotResolveMayBeOffSite() {
+        on(new BackupNode(1).server("pbs", "pbs.example.com", "-")).cannotTell("does not resolve");
     }
 }

@@ -21,7 +21,8 @@ final class GuestsTest {
     @Test
     void aBackupOfEachGuestOnAServerIsEnough() {
         on(pbs(1).backup("pbs", 100, 1).backup("pbs", 101, 7))
-                .passes("each of 2 guests has a backup of the last 8 days");
+                .passes("each of 2 guests has a backup of the last 8 days")
+                .detectsMutations();
     }
 
     @Test
@@ -83,5 +84,46 @@ final class GuestsTest {
                         "whether vm:100, ct:101 have a recent backup is not known: storage pbs on pve1: it does not answer");
         on(silent.server("nas", "192.0.2.60", "-").backup("nas", 100, 1).backup("nas", 101, 1))
                 .passesThoughUnread("each of 2 guests");
+    }
+
+    @Test
+    void serverOnTheGuestsNodeIsRecognizedFromAnyMember() {
+        BackupNode home = new BackupNode(1).row("storage", "pbs", "pbs", "here", "192.0.2.50", "-", "0");
+        on(home.backup("pbs", 100, 1), pbs(2).backup("pbs", 100, 1).backup("pbs", 101, 1))
+                .fails("1 of 2 guests has no backup of the last 8 days but on the machine that they run on: vm:100");
+        on(pbs(2).row("host", "pbs", "pve1").backup("pbs", 100, 1).backup("pbs", 101, 1))
+                .fails("they run on: vm:100");
+    }
+
+    @Test
+    void excludedDisksFailUnlessTheyAreDataDisksExcludedOnPurpose() {
+        on(covered().row("excluded", "100", "scsi0", "system"))
+                .fails("disks are excluded from the backups of vm:100")
+                .showing("scsi0 has backup=0");
+        on(covered().row("excluded", "101", "mp0", "default")).fails("ct:101").showing("mp0 has no backup option");
+        on(covered().row("excluded", "100", "scsi1", "data")).passes("excluded by backup=0: vm:100 scsi1");
+    }
+
+    @Test
+    void unusableBackupIsShown() {
+        on(pbs(1).row("defect", "pbs", "100", "empty"))
+                .fails("vm:100")
+                .showing("a backup on pbs is empty or unfinished");
+    }
+
+    @Test
+    void unknownFileSystemMattersOnlyIfItHoldsTheBackup() {
+        on(new BackupNode(1)
+                        .folder("x")
+                        .row("unplaced", "x", "virtiofs")
+                        .backup("x", 100, 1)
+                        .backup("x", 101, 1))
+                .cannotTell("virtiofs, which may be local or remote");
+        on(covered().folder("x").row("unplaced", "x", "virtiofs").backup("x", 100, 1))
+                .passes();
+    }
+
+    private static BackupNode covered() {
+        return pbs(1).backup("pbs", 100, 1).backup("pbs", 101, 1);
     }
 }

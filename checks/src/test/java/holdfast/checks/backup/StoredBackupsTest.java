@@ -7,6 +7,7 @@ import holdfast.checks.backup.StoredBackups.Storage;
 import holdfast.probe.Output;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
+import holdfast.probe.Recall;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The script itself, on files as Proxmox VE writes them and with a pvesh that answers as the API does. */
 final class StoredBackupsTest {
@@ -47,8 +50,8 @@ final class StoredBackupsTest {
         Files.writeString(root.resolve(file), text);
     }
 
-    private StoredBackups read() throws IOException, InterruptedException {
-        Probe.Command<StoredBackups> probe = (Probe.Command<StoredBackups>) StoredBackups.PROBE;
+    private Output run(String before) throws IOException, InterruptedException {
+        Probe.Command<StoredBackups> probe = (Probe.Command<StoredBackups>) StoredBackups.COMMAND;
         Path out = root.resolve("out");
         Path err = root.resolve("err");
         ProcessBuilder builder = new ProcessBuilder(
@@ -58,15 +61,22 @@ final class StoredBackupsTest {
                                 .command()
                                 .replace("/etc/pve", root + "/etc/pve")
                                 .replace("/proc/net/arp", root + "/proc/arp")
+                                .replace("/proc/self/mounts", root + "/proc/mounts")
                                 .replace("/var/log/pve", root + "/var/log/pve")
                                 .replace("$patience = 20", "$patience = 1"))
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile());
         builder.environment().put("PATH", root + "/bin:/usr/bin:/bin");
+        builder.environment().put("before", before);
         Process process = builder.start();
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        Output output = Output.of(process.exitValue(), Files.readAllBytes(out), Files.readAllBytes(err), false);
-        Reading<StoredBackups> reading = probe.parse().apply(output);
+        return Output.of(process.exitValue(), Files.readAllBytes(out), Files.readAllBytes(err), false);
+    }
+
+    private StoredBackups read() throws IOException, InterruptedException {
+        Output output = run("");
+        Reading<StoredBackups> reading =
+                ((Probe.Command<StoredBackups>) StoredBackups.COMMAND).parse().apply(output);
         assertThat(reading).as(output.toString()).isInstanceOf(Reading.Known.class);
         return ((Reading.Known<StoredBackups>) reading).value();
     }
@@ -107,9 +117,9 @@ final class StoredBackupsTest {
                 \tdisable
                 """);
         write("pbs.json", """
-                [{"content":"backup","ctime":1790000100,"encrypted":"4a:5b","format":"pbs-vm","size":1,"vmid":"100","volid":"pbs:backup/vm/100/x","notes":"secret note"},
-                 {"content":"backup","ctime":1790000000,"format":"pbs-vm","size":1,"vmid":100,"volid":"pbs:backup/vm/100/y"},
-                 {"content":"backup","ctime":1790000200,"format":"pbs-vm","vmid":100,"volid":"z","verification":{"state":"failed","upid":"x"}},
+                [{"content":"backup","ctime":1790000100,"encrypted":"4a:5b","format":"pbs-vm","size":4096,"subtype":"qemu","vmid":"100","volid":"pbs:backup/vm/100/x","notes":"secret note"},
+                 {"content":"backup","ctime":1790000000,"format":"pbs-vm","size":4096,"subtype":"qemu","vmid":100,"volid":"pbs:backup/vm/100/y"},
+                 {"content":"backup","ctime":1790000200,"format":"pbs-vm","size":4096,"subtype":"qemu","vmid":100,"volid":"z","verification":{"state":"failed","upid":"x"}},
                  {"content":"backup","ctime":1790000300,"format":"pbs-vm","volid":"host"}]
                 """);
         StoredBackups stored = read();
@@ -134,7 +144,7 @@ final class StoredBackupsTest {
         write(
                 "etc/pve/storage.cfg",
                 "pbs: own\n\tdatastore x\n\tserver 127.0.0.1\n\npbs: guest\n\tdatastore x\n\tserver 192.0.2.77\n");
-        write("etc/pve/nodes/pve1/qemu-server/101.conf", "net0: virtio=BC:24:11:00:00:77,bridge=vmbr0\n");
+        write("etc/pve/nodes/pve1/qemu-server/100.conf", "net0: virtio=BC:24:11:00:00:77,bridge=vmbr0\n");
         write(
                 "proc/arp",
                 "IP address HW type Flags HW address Mask Device\n192.0.2.77 0x1 0x2 bc:24:11:00:00:77 * vmbr0\n");
@@ -174,5 +184,81 @@ final class StoredBackupsTest {
         assertThat(read().storages().stream().filter(StoredBackups.Storage::encrypts))
                 .extracting(StoredBackups.Storage::name)
                 .containsExactly("copied");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1790000000, 0, qemu, empty",
+        "1790000000, 1, qemu, unfinished",
+        "1790000000, 4096, lxc, another type",
+        "99990000000, 4096, qemu, future"
+    })
+    void unusableBackupDoesNotCount(long time, int size, String type, String reason) throws Exception {
+        write("etc/pve/storage.cfg", "pbs: pbs\n\tserver 192.0.2.50\n");
+        write("pbs.json", "[{\"ctime\":%d,\"size\":%d,\"subtype\":\"%s\",\"vmid\":100}]".formatted(time, size, type));
+        StoredBackups stored = read();
+        assertThat(stored.backups()).isEmpty();
+        assertThat(stored.defects())
+                .singleElement()
+                .satisfies(defect -> assertThat(defect.reason()).contains(reason));
+    }
+
+    @Test
+    void mountTableDecidesWhereADirectoryIs() throws Exception {
+        write(
+                "proc/mounts",
+                "/dev/sda1 / ext4 rw 0 0\nnas:/x /mnt/nas nfs4 rw,addr=192.0.2.60 0 0\nme:/x /mnt/me nfs4 rw,addr=127.0.0.1 0 0\nx /mnt/odd virtiofs rw 0 0\n");
+        Files.createSymbolicLink(root.resolve("link"), Path.of("/mnt/nas/pve"));
+        write("etc/pve/storage.cfg", """
+                dir: marked
+                \tpath /srv/backup
+                \tcontent backup
+                \tshared 1
+
+                dir: linked
+                \tpath %s/link
+                \tcontent backup
+
+                dir: loop
+                \tpath /mnt/me
+                \tcontent backup
+
+                dir: odd
+                \tpath /mnt/odd
+                \tcontent backup
+                """.formatted(root));
+        StoredBackups stored = read();
+        assertThat(stored.storages())
+                .filteredOn(Storage::away)
+                .extracting(Storage::name)
+                .containsExactly("linked");
+        assertThat(stored.unplaced()).containsOnlyKeys("odd");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "scsi0: l:d0,backup=0/ide2: none,media=cdrom/efidisk0: l:e | scsi0 system",
+                "boot: order=ide2;scsi0/scsi0: l:d0,backup=no/scsi1: l:d1 | scsi0 system",
+                "boot: order=scsi0/scsi0: l:d0/scsi1: l:d1,backup=0/[snap]/scsi0: l:d0,backup=0 | scsi1 data",
+                "rootfs: l:d0/mp0: l:d1,size=1G/mp1: l:d2,backup=1 | mp0 default"
+            })
+    void excludedDisksAreRead(String config, String expected) throws Exception {
+        write("etc/pve/nodes/pve1/qemu-server/100.conf", config.replace('/', '\n') + "\n");
+        assertThat(read().excluded())
+                .extracting(disk -> disk.disk() + " " + disk.kind())
+                .containsExactly(expected);
+    }
+
+    @Test
+    void cachedListIsDiscardedWhenAnArchiveChanges() throws Exception {
+        write("proc/mounts", "/dev/sda1 / ext4 rw 0 0\n");
+        write("etc/pve/storage.cfg", "dir: disk\n\tpath %s\n\tcontent backup\n".formatted(root));
+        write("dump/vzdump-qemu-100-2026_01_01-00_00_00.vma.zst", "archive");
+        String before = "inputs=" + run("").stdout().lines().toList().get(1);
+        assertThat(run(before).exit()).isEqualTo(Recall.Daily.UNCHANGED);
+        write("dump/vzdump-qemu-100-2026_01_01-00_00_00.vma.zst", "");
+        assertThat(run(before).exit()).isZero();
     }
 }

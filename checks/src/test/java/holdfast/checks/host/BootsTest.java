@@ -33,7 +33,9 @@ final class BootsTest {
 
     @Test
     void aNodeThatStartsItsNewestKernelPasses() {
-        on(node()).passes("GRUB has the kernel 6.8.12-11-pve, pve1 is 192.0.2.11");
+        on(node())
+                .passes("GRUB starts the kernel 6.8.12-11-pve, pve1 is 192.0.2.11")
+                .detectsMutations();
     }
 
     @Test
@@ -41,7 +43,8 @@ final class BootsTest {
         on(node().partitions("1111-AAAA", "2222-BBBB")
                         .partition("1111-AAAA", NEW, OLD)
                         .partition("2222-BBBB", NEW))
-                .passes("the kernel 6.8.12-11-pve is on all 2 boot partitions");
+                .passes("the kernel 6.8.12-11-pve is on all 2 boot partitions")
+                .detectsMutations();
     }
 
     @Test
@@ -67,7 +70,7 @@ final class BootsTest {
                         .with("hosts", "127.0.1.1")
                         .with("boot", "5 vmlinuz-6.1.0-28-amd64\n5 initrd.img-6.1.0-28-amd64")
                         .grub("0", "6.1.0-28-amd64"))
-                .passes("GRUB has the kernel 6.1.0-28-amd64");
+                .passes("GRUB starts the kernel 6.1.0-28-amd64");
     }
 
     @Test
@@ -110,9 +113,14 @@ final class BootsTest {
     @Test
     void withoutUefiOrWithSecureBootTheKernelsLieBesideGrub() {
         String files = "7 vmlinuz-6.8.12-11-pve\n7 initrd.img-6.8.12-11-pve\n";
-        on(node().without("uefi").partitions("1111-AAAA").with("1111-AAAA", files))
+        on(node().without("uefi")
+                        .with("1111-AAAA grub", StartupNode.menu("0", NEW))
+                        .partitions("1111-AAAA")
+                        .with("1111-AAAA", files))
                 .passes();
-        on(node().partitions("1111-AAAA").with("1111-AAAA", files + "9 efi/proxmox/grubx64.efi\n"))
+        on(node().partitions("1111-AAAA")
+                        .with("1111-AAAA grub", StartupNode.menu("0", NEW))
+                        .with("1111-AAAA", files + "9 efi/proxmox/grubx64.efi\n"))
                 .passes();
         on(node().partitions("1111-AAAA").with("1111-AAAA", files)).fails("does not have the kernel");
     }
@@ -219,5 +227,58 @@ final class BootsTest {
                         .partition("1111-AAAA", NEW)
                         .broken("2222-BBBB", "Input/output error"))
                 .cannotTell("the boot partition 2222-BBBB cannot be read");
+    }
+
+    @Test
+    void pinMustBeGrubsDefault() {
+        on(node().with("pinned", OLD))
+                .fails("GRUB starts the kernel " + NEW + ", not the kernel " + OLD)
+                .advising("kernel pin " + OLD);
+        on(node().with("pinned", OLD).grub("1>1", NEW, OLD)).passes(OLD);
+    }
+
+    @Test
+    void grubOnABootPartitionNeedsAMenuThatStartsTheKernel() {
+        StartupNode node = node().without("uefi")
+                .partitions("1111-AAAA")
+                .with("1111-AAAA", "7 vmlinuz-%1$s\n7 initrd.img-%1$s".formatted(NEW));
+        on(node).fails("has no grub/grub.cfg");
+        on(node.with("1111-AAAA grub", StartupNode.menu("0", OLD))).fails("starts the kernel " + OLD);
+        on(node.with("1111-AAAA grub", StartupNode.menu("1>1", NEW, OLD))).fails("does not have the kernel " + OLD);
+    }
+
+    @Test
+    void corosyncNeedsItsFiles() {
+        on(node().with("corosync", "missing /etc/corosync/authkey"))
+                .failsAs(Severity.HIGH, "/etc/corosync/authkey is missing");
+        on(node().without("corosync").service("corosync", "active", "enabled")).fails("corosync.conf is missing");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "bridge-ports enp4s0, HIGH, 'vmbr0 needs enp4s0, but enp4s0 does not exist'",
+        "bridge-ports bond0.5;iface bond0;bond-slaves eno1 eno9, HIGH, eno9 does not exist",
+        "bridge-prots eno1, HIGH, vmbr0 has no ports configured",
+        "bridge-ports eno1;auto vmbr1;iface vmbr1;bridge-ports eno7, MEDIUM, vmbr1 needs eno7"
+    })
+    void missingPortFails(String lines, Severity severity, String message) {
+        on(node().with(
+                                "interfaces",
+                                "auto vmbr0\niface vmbr0 inet static\naddress 192.0.2.11/24\n"
+                                        + lines.replace(';', '\n')))
+                .failsAs(severity, message);
+    }
+
+    @Test
+    void nodesAddressMustBeConfiguredAtBoot() {
+        String bridge = "iface vmbr0 inet static\naddress 192.0.2.11/24\nbridge-ports eno1";
+        on(node().with("interfaces", bridge)).fails("no interface that starts at boot has the address of pve1");
+        on(node().with("interfaces", "auto vmbr0\n" + bridge.replace(".11/", ".12/")))
+                .fails("no interface that starts");
+        on(node().with(
+                                "interfaces",
+                                "auto vmbr0 eno5\niface vmbr0 inet dhcp\nbridge-ports eno1\niface eno5 inet manual"))
+                .passes();
+        on(node().with("interfaces", "auto lo\niface lo inet loopback")).cannotTell("configures no address");
     }
 }

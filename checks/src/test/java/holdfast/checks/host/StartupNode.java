@@ -27,6 +27,10 @@ final class StartupNode {
         without("container")
                 .with("proxmox", "")
                 .with("name", "pve1")
+                .with("next-name", "pve1")
+                .with("corosync", "key present")
+                .with("interfaces", "auto vmbr0\niface vmbr0 inet static\naddress 192.0.2.11/24\nbridge-ports eno1")
+                .with("links", "eno1 other\nvmbr0 bridge")
                 .with("hosts", "192.0.2.11")
                 .with("own", "127.0.0.1\n192.0.2.11\n::1")
                 .with("fstab", "there\tmounted\t\text4\t/dev/pve/root\t/\nthere\tapart\t\tnfs\tnas:/iso\t/mnt/iso")
@@ -52,11 +56,19 @@ final class StartupNode {
     }
 
     StartupNode grub(String choice, String... kernels) {
-        StringBuilder menu = new StringBuilder("default ${next_entry}\ndefault " + choice + "\n");
+        return with("grub", menu(choice, kernels));
+    }
+
+    /** The first kernel, then a submenu with all of them. */
+    static String menu(String choice, String... kernels) {
+        String entry = "menuentry Linux %1$s\tgnulinux-%2$s-x\nlinux %1$s\ninitrd %1$s\nend\n";
+        StringBuilder menu = new StringBuilder("default ${next_entry}\ndefault " + choice + "\n")
+                .append(entry.formatted(kernels[0], "simple"))
+                .append("submenu Advanced\tgnulinux-advanced-x\n");
         for (String kernel : kernels) {
-            menu.append("linux %1$s\ninitrd %1$s\n".formatted(kernel));
+            menu.append(entry.formatted(kernel, kernel + "-advanced"));
         }
-        return with("grub", menu.toString());
+        return menu + "end\n";
     }
 
     /** It starts from these partitions; what each holds is a section of its name. */

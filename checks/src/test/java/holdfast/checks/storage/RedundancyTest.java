@@ -54,6 +54,7 @@ final class RedundancyTest {
                 .with("zfs", "rpool ONLINE")
                 .with("btrfs", "")
                 .with("volumes", VOLUMES)
+                .with("storages", "local directory /var/lib/vz\nnas usage 1000 270")
                 .with("space", SPACE);
     }
 
@@ -76,21 +77,26 @@ final class RedundancyTest {
 
     @Test
     void whereAllIsWholeItPasses() {
-        judged().passes("4 arrays and pools are whole, 2 disks say that they are well, there is space left");
+        judged().passes("4 arrays and pools are healthy; SMART passed on 2 of 2 disks")
+                .detectsMutations();
     }
 
     @Test
     void oneDiskAloneIsNoFailure() {
         disks = "sda 4";
         pools = absent("pools");
+        full = "";
         state.put("md", absent("md"));
         state.put("volumes", absent("volumes"));
-        with("zfs", "").judged().passes("no array or pool that could be incomplete, no disk tells its health");
+        with("zfs", "").judged().passes("no software RAID or ZFS pool; no disk reports a SMART status");
     }
 
     @Test
     void aContainerIsNotBlamedForItsHostsDisks() {
-        with("container", "lxc").with("zfs", "rpool DEGRADED").judged().passes("a container has its host's disks");
+        with("container", "lxc")
+                .with("zfs", "rpool DEGRADED")
+                .judged()
+                .passes("a container's disks and arrays are not checked");
     }
 
     @Test
@@ -117,7 +123,7 @@ final class RedundancyTest {
                 "[2/1] [U_]\n      [=>...................]  recovery =  8.5%% (89344/1046528) finish=0.5min speed=29781K/sec\n"
                         .formatted());
         CheckBench bench = with("md", filled).judged();
-        bench.failsAs(Severity.MEDIUM, "and another is being filled: 8.5%");
+        bench.failsAs(Severity.MEDIUM, "and is being rebuilt: 8.5%");
         with("md", filled.replace("8.5%", "42.0%"));
         bench.isTheSameAfter(source());
     }
@@ -126,7 +132,7 @@ final class RedundancyTest {
     void anArrayThatDoesNotRunIsTold() {
         with("md", "md0 : inactive sda1[0](S)\n      1046528 blocks super 1.2\n")
                 .judged()
-                .fails("the array md0 does not run");
+                .fails("the array md0 is inactive");
     }
 
     @ParameterizedTest
@@ -157,6 +163,7 @@ final class RedundancyTest {
                  state: ONLINE
                 status: One or more devices are configured to use a non-native block size.
                 \tExpect reduced performance.
+                errors: No known data errors
                 """);
         judged().passes();
     }
@@ -169,7 +176,7 @@ final class RedundancyTest {
 
     @Test
     void copiesThatAreGoneAreTold() {
-        with("volumes", VOLUMES.replace(" AA ", " AD ")).judged().fails("a copy of the volume pve-safe has failed");
+        with("volumes", VOLUMES.replace(" AA ", " AD ")).judged().fails("a device of the volume pve-safe has failed");
         with("volumes", VOLUMES)
                 .with("btrfs", "1f2e-uuid 2")
                 .judged()
@@ -193,8 +200,8 @@ final class RedundancyTest {
                 .failsAs(Severity.CRITICAL, "99 % of its metadata in use");
         with("volumes", VOLUMES.replace(" rw ", " out_of_data_space "))
                 .judged()
-                .failsAs(Severity.CRITICAL, "takes no new data (out_of_data_space)");
-        with("volumes", "pve-data-tpool: 0 285212672 thin-pool Fail").judged().fails("takes no new data (Fail)");
+                .failsAs(Severity.CRITICAL, "accepts no new data");
+        with("volumes", "pve-data-tpool: 0 285212672 thin-pool Fail").judged().fails("accepts no new data");
     }
 
     @ParameterizedTest
@@ -210,6 +217,101 @@ final class RedundancyTest {
     @Test
     void disksThatWereNotAskedMayFail() {
         bench(new Redundancy(), source().silent("storage.disks", "it took too long"))
-                .cannotTell("what the disks say of themselves: it took too long");
+                .cannotTell("could not be read: it took too long");
+    }
+
+    // The following inputs are written after md.c, dm-raid.c, dm-raid1.c and zpool_main.c. They are not recordings.
+
+    @ParameterizedTest
+    @CsvSource({
+        "active raid5, broken raid5, CRITICAL, the array md1 (raid5) has failed",
+        "sdb1[1], sdd1[2](F) sdb1[1], MEDIUM, md0 (raid1) has a failed disk",
+        "active raid1, active (read-only) raid1, MEDIUM, is read-only"
+    })
+    void faultyArrayFails(String healthy, String faulty, Severity severity, String message) {
+        with("md", MD.replace(healthy, faulty)).judged().failsAs(severity, message);
+    }
+
+    @Test
+    void otherLevelsAndScrubsPass() {
+        with("md", """
+                Personalities : [raid0] [raid10]
+                md2 : active (auto-read-only) raid10 sdd[3] sdc[2] sdb[1](W) sda[0] sde[4](S)
+                      2093056 blocks super 1.2 512K chunks 2 near-copies [4/4] [UUUU]
+                      [=>...................]  check =  8.5% (89344/1046528) finish=0.5min speed=29781K/sec
+
+                md3 : active raid0 sdf[1] sdg[0]
+                      2093056 blocks super 1.2 512k chunks
+                      \tresync=DELAYED
+
+                unused devices: <none>
+                """).judged().passes();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "raid raid1 2 A- 2097152/2097152 idle 0 0 -, HIGH, has failed or is missing",
+        "raid raid1 2 Aa 1000/2097152 recover 0 0 -, MEDIUM, not in sync",
+        "raid raid5_ls 3 AAA 8/8 idle 0 0 D, HIGH, has failed or is missing",
+        "mirror 2 253:1 253:2 2047/2048 1 AD 3 disk 253:0 A, HIGH, has failed or is missing",
+        "mirror 2 253:1 253:2 204/2048 1 AA 1 core, MEDIUM, not in sync",
+        "striped 2 8:1 8:17 1 AD, CRITICAL, has failed",
+        "thin Fail, CRITICAL, has failed",
+        "error, CRITICAL, has failed",
+        "snapshot Invalid, MEDIUM, is invalid",
+        "multipath 2 0 0 0 1 1 A 0 2 0 8:16 A 0 8:32 F 1, MEDIUM, a path"
+    })
+    void faultyVolumeFails(String status, Severity severity, String message) {
+        with("volumes", VOLUMES + "vg-lv: 0 2097152 " + status).judged().failsAs(severity, message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "mirror 2 253:1 253:2 2048/2048 1 AA 3 disk 253:0 A",
+        "striped 2 8:1 8:17 1 AA",
+        "thin 0 -",
+        "thin 1024 2047",
+        "'crypt '",
+        "snapshot 16/2048 16",
+        "multipath 2 0 0 0 2 1 A 0 1 2 8:16 A 0 0 1 E 0 1 2 8:32 A 0 0 1"
+    })
+    void healthyVolumePasses(String status) {
+        with("volumes", VOLUMES + "vg-lv: 0 2097152 " + status).judged().passes();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "One or more devices has experienced an error resulting in data corruption, 0, '12 data errors', data corruption",
+        "Mismatch between pool hostid and system hostid on imported pool, 0, '12 data errors', 12 data errors",
+        "Mismatch between pool hostid and system hostid on imported pool, 7, No known data errors, sda ONLINE 0 0 7"
+    })
+    void harmlessRemarkHidesNoZfsErrors(String status, int checksum, String errors, String message) {
+        pools = section("pools", """
+                  pool: rpool
+                 state: ONLINE
+                status: %s.
+                config:
+
+                \tNAME        STATE     READ WRITE CKSUM
+                \trpool       ONLINE       0     0     0
+                \t  sda       ONLINE       0     0     %d  block size: 512B configured, 4096B native
+
+                errors: %s
+                """.formatted(status, checksum, errors));
+        judged().fails(message);
+    }
+
+    @Test
+    void fullStorageFailsAndInactiveStorageIsUnknown() {
+        with("storages", "nas usage 1000 999").judged().failsAs(Severity.HIGH, "the storage nas is 99 % full");
+        with("storages", "tank inactive").judged().cannotTell("may be inactive: tank");
+    }
+
+    @Test
+    void failedQueryIsUnknownAndHidesNoFault() {
+        disks = "sda 127";
+        judged().doesNotRecognize("install smartmontools");
+        state.put("volumes", section("volumes", "dmsetup: not found", 127));
+        with("zfs", "rpool DEGRADED").judged().fails("DEGRADED");
     }
 }

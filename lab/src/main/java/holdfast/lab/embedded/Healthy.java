@@ -30,6 +30,13 @@ final class Healthy {
         int size = group.size();
         String certificate = authority.issue(name, Duration.ofDays(700));
         node.file("/proc/sys/kernel/hostname", name + "\n")
+                .file("/etc/hostname", name + "\n")
+                .file(
+                        "/etc/network/interfaces",
+                        "auto vmbr0\niface vmbr0 inet static\n\taddress 192.0.2.%d/24\n\tbridge-ports eno1\n"
+                                .formatted(10 + number))
+                .file("/sys/class/net/eno1/ifindex", "2\n")
+                .file("/etc/corosync/authkey", "PLANTED-SECRET-corosync-".repeat(10))
                 .file("/proc/sys/kernel/osrelease", "6.8.12-11-pve\n")
                 .file(
                         "/etc/os-release",
@@ -177,8 +184,8 @@ final class Healthy {
             String folder = "/etc/pve/nodes/" + name;
             for (int guest = i * 100; guest < i * 100 + 3; guest++) {
                 boolean container = guest % 100 == 2;
-                backups.append("%s{\"content\":\"backup\",\"ctime\":%d,\"size\":4096,\"vmid\":%d}"
-                        .formatted(backups.isEmpty() ? "" : ",", now - 20_000, guest));
+                backups.append("%s{\"content\":\"backup\",\"ctime\":%d,\"size\":4096,\"subtype\":\"%s\",\"vmid\":%d}"
+                        .formatted(backups.isEmpty() ? "" : ",", now - 20_000, container ? "lxc" : "qemu", guest));
                 guests.append("%s\"%d\": { \"node\": \"%s\", \"type\": \"%s\", \"version\": %d }"
                         .formatted(
                                 guests.isEmpty() ? "" : ",\n",

@@ -1,0 +1,128 @@
+package holdfast.checks.backup;
+
+import holdfast.checks.backup.Guests.Facts;
+import holdfast.checks.backup.StoredBackups.Backup;
+import holdfast.checks.backup.StoredBackups.ExcludedDisk;
+import holdfast.checks.backup.StoredBackups.Storage;
+import holdfast.proxmox.Guest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What is known about the backups of one guest.
+ *
+ * @param away the newest one on another machine
+ * @param near the newest one on the guest's own node
+ * @param doubt why there may be a newer one on another machine
+ * @param defects listed backups that do not count
+ */
+record Coverage(
+        Guest guest,
+        Optional<Instant> away,
+        Optional<Instant> near,
+        Optional<String> doubt,
+        List<String> defects,
+        List<ExcludedDisk> excluded) {
+
+    boolean lacksDisks() {
+        return !excluded.stream().allMatch(ExcludedDisk::isAccepted);
+    }
+
+    /** A storage as one member sees it. */
+    private record View(Facts member, Storage storage) {}
+
+    private record Found(View view, Instant time) {}
+
+    /** @param unread why a member or storage could not be read */
+    static List<Coverage> of(List<Guest> guests, List<Facts> read, Instant oldest, Optional<String> unread) {
+        // Only the member that hosts a server may be able to recognize it, so its report applies to all.
+        Map<String, Set<String>> hosts = new HashMap<>();
+        Map<Integer, List<Found>> backups = new HashMap<>();
+        Map<Integer, Set<String>> defects = new HashMap<>();
+        Map<String, Facts> members = new HashMap<>();
+        for (Facts facts : read) {
+            members.put(facts.node(), facts);
+            Map<String, View> views = new HashMap<>();
+            for (Storage storage : facts.stored().storages()) {
+                View view = new View(facts, storage);
+                views.put(storage.name(), view);
+                hosts.computeIfAbsent(place(view), key -> new HashSet<>()).addAll(hosts(view));
+            }
+            for (Backup backup : facts.stored().backups()) {
+                View view = views.get(backup.storage());
+                if (view != null) {
+                    backups.computeIfAbsent(backup.guest(), key -> new ArrayList<>())
+                            .add(new Found(view, backup.time()));
+                }
+            }
+            facts.stored()
+                    .defects()
+                    .forEach(defect -> defects.computeIfAbsent(defect.guest(), key -> new TreeSet<>())
+                            .add("a backup on %s %s".formatted(defect.storage(), defect.reason())));
+        }
+        List<Coverage> all = new ArrayList<>();
+        for (Guest guest : guests) {
+            List<Found> found = backups.getOrDefault(guest.id(), List.of());
+            Predicate<Found> isNear =
+                    one -> hosts.getOrDefault(place(one.view()), Set.of()).contains(guest.node());
+            all.add(new Coverage(
+                    guest,
+                    found.stream().filter(isNear.negate()).map(Found::time).max(Comparator.naturalOrder()),
+                    found.stream().filter(isNear).map(Found::time).max(Comparator.naturalOrder()),
+                    unread.or(() -> found.stream()
+                            .filter(one -> one.time().isAfter(oldest))
+                            .flatMap(one -> unplaced(one.view()).stream())
+                            .findFirst()),
+                    List.copyOf(defects.getOrDefault(guest.id(), Set.of())),
+                    // Only the guest's own node discards its cached output when the configuration changes.
+                    members.getOrDefault(guest.node(), read.getFirst()).stored().excluded().stream()
+                            .filter(disk -> disk.guest() == guest.id())
+                            .toList()));
+        }
+        return all;
+    }
+
+    /** Equal for all views of one server. */
+    private static String place(View view) {
+        Storage storage = view.storage();
+        return storage.server().equals("-") || storage.server().matches("127\\..*|::1|localhost")
+                ? view.member().node() + " " + storage.name()
+                : storage.server();
+    }
+
+    /** The members whose loss destroys the storage, as far as this member knows. */
+    private static Set<String> hosts(View view) {
+        Facts facts = view.member();
+        Storage storage = view.storage();
+        if (facts.stored().unplaced().containsKey(storage.name())) {
+            return facts.addresses().keySet();
+        }
+        if (!storage.away()) {
+            return Set.of(facts.node());
+        }
+        return Stream.concat(
+                        Stream.ofNullable(facts.stored().hosts().get(storage.name())),
+                        facts.addresses().entrySet().stream()
+                                .filter(member -> member.getValue().contains(storage.server()))
+                                .map(Map.Entry::getKey))
+                .collect(Collectors.toSet());
+    }
+
+    private static Optional<String> unplaced(View view) {
+        return Optional.ofNullable(
+                        view.member().stored().unplaced().get(view.storage().name()))
+                .map(type -> "storage %s on %s has the type %s, which may be local or remote"
+                        .formatted(view.storage().name(), view.member().node(), type));
+    }
+}

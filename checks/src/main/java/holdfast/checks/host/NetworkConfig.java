@@ -1,0 +1,174 @@
+package holdfast.checks.host;
+
+import static holdfast.change.Remedy.refused;
+
+import holdfast.check.Severity;
+import holdfast.checks.host.Startup.NodeName;
+import holdfast.text.Cidr;
+import holdfast.text.Clean;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What {@code /etc/network/interfaces} sets up at boot (interfaces(5), ifupdown-addons-interfaces(5)).
+ *
+ * @param auto the interfaces that are started at boot
+ * @param options for each interface, the values of its options; its address method is the option {@code iface}
+ * @param links the interfaces that exist now, each as {@code bridge}, {@code bond} or {@code other}
+ */
+record NetworkConfig(
+        Set<String> auto,
+        Map<String, Map<String, List<String>>> options,
+        Map<String, String> links,
+        List<String> unrecognized) {
+
+    private static final Pattern IFACE =
+            Pattern.compile("iface \\S+(?: inet6?(?: (?:loopback|manual|static|dhcp|auto|ppp|tunnel|v4tunnel))?)?");
+
+    private static final Pattern OPTION = Pattern.compile(
+            "address|netmask|gateway|broadcast|network|pointopoint|metric|mtu|hwaddress|scope|alias|slaves|hostname|client|provider|dhcp"
+                    + "|(?:pre-|post-)?(?:up|down)|accept-ra|autoconf|privext|preferred-lifetime|request-prefix|arp-accept|vrf|mode|endpoint|local|ttl"
+                    + "|(?:address|bridge|bond|ovs|vlan|vxlan|vrf|link|veth|tunnel|dns|dad|dhcp6?|ip6?|ipv6|mpls|mstpctl|ethernet|offload|hardware|wpa|wireless|ppp)-.+"
+                    + "|\\w+-offload|ring-[rt]x|rx-vlan-filter");
+
+    /** Options that name the interfaces below this one. */
+    private static final Pattern PORTS =
+            Pattern.compile("bridge-ports|(?:bond-)?slaves|ovs-(?:ports|bonds)|vlan-raw-device");
+
+    /** Options that create the interface. */
+    private static final Pattern VIRTUAL = Pattern.compile(
+            PORTS + "|bond-mode|ovs-type|vxlan-id|vrf-table|link-type|veth-peer-name|tunnel-mode|mode|provider");
+
+    static NetworkConfig parse(String text, String linkRows) {
+        Set<String> auto = new LinkedHashSet<>();
+        Map<String, Map<String, List<String>>> options = new HashMap<>();
+        List<String> unrecognized = new ArrayList<>();
+        String current = "";
+        for (String line :
+                text.lines().map(String::strip).filter(row -> !row.isEmpty()).toList()) {
+            List<String> words = List.of(line.split(" +"));
+            String key = words.getFirst();
+            List<String> values = words.subList(1, words.size());
+            boolean isKnown;
+            if (key.matches("auto|allow-\\w+")) {
+                auto.addAll(key.matches("auto|allow-(?:auto|hotplug|ovs)") ? values : List.of());
+                continue;
+            }
+            if (key.equals("iface") && !values.isEmpty()) {
+                current = values.getFirst();
+                isKnown = IFACE.matcher(line).matches();
+            } else {
+                isKnown = !current.isEmpty() && OPTION.matcher(key).matches();
+            }
+            if (!isKnown
+                    || (PORTS.matcher(key).matches()
+                            && values.stream().anyMatch(port -> port.matches("glob|regex|all|.*[\\[$].*")))) {
+                unrecognized.add("/etc/network/interfaces: " + line);
+                values = List.of();
+            }
+            options.computeIfAbsent(current, name -> new HashMap<>())
+                    .computeIfAbsent(key, name -> new ArrayList<>())
+                    .addAll(values);
+        }
+        Map<String, String> links = new HashMap<>();
+        linkRows.lines()
+                .map(row -> row.split(" ", 2))
+                .filter(row -> row.length == 2)
+                .forEach(row -> links.put(row[0], row[1]));
+        return new NetworkConfig(auto, options, links, List.copyOf(unrecognized));
+    }
+
+    /** Whether no interface gets an address from this file. */
+    boolean isEmpty() {
+        return options.keySet().stream()
+                .noneMatch(name -> isDynamic(name) || !values(name, "address").isEmpty());
+    }
+
+    List<Obstacle> obstacles(NodeName node) {
+        List<Obstacle> obstacles = new ArrayList<>();
+        Set<String> started = new LinkedHashSet<>();
+        for (String name : auto) {
+            Set<String> stack = new LinkedHashSet<>();
+            collect(name, stack);
+            started.addAll(stack);
+            // A spare network card that is missing does no harm.
+            boolean isUsed = stack.size() > 1 || !values(name, "address").isEmpty();
+            stack.stream()
+                    .filter(port -> isUsed && !isAvailable(port))
+                    .forEach(port -> obstacles.add(obstacle(
+                            (port.equals(name) ? "" : "%s needs %s, but ".formatted(name, port))
+                                    + port
+                                    + (links.containsKey(port) ? " has no ports configured" : " does not exist"),
+                            hasAddress(name, node) ? Severity.HIGH : Severity.MEDIUM)));
+        }
+        boolean isOwn = node.addresses().stream()
+                .anyMatch(address -> !address.isLoopback() && node.own().contains(address));
+        if (isOwn
+                && !isEmpty()
+                && unrecognized.isEmpty()
+                && started.stream().noneMatch(name -> hasAddress(name, node) || isDynamic(name))) {
+            obstacles.add(
+                    obstacle("no interface that starts at boot has the address of " + node.text(), Severity.HIGH));
+        }
+        return obstacles;
+    }
+
+    private static Obstacle obstacle(String text, Severity severity) {
+        return new Obstacle(
+                "/etc/network/interfaces: " + Clean.line(text, 200),
+                severity,
+                refused(
+                        "a wrong network change can lock you out",
+                        "compare /etc/network/interfaces with the running interfaces: ip -br address"));
+    }
+
+    /** Adds an interface and all that are below it. */
+    private void collect(String name, Set<String> stack) {
+        if (name.equals("none") || !stack.add(name)) {
+            return;
+        }
+        Stream.concat(
+                        options.getOrDefault(name, Map.of()).entrySet().stream()
+                                .filter(option -> PORTS.matcher(option.getKey()).matches())
+                                .flatMap(option -> option.getValue().stream()),
+                        Stream.of(name)
+                                .filter(any -> values(name, "vlan-raw-device").isEmpty())
+                                .map(NetworkConfig::parent))
+                .forEach(port -> collect(port, stack));
+    }
+
+    /** The interface below a VLAN such as {@code eno1.5} or an alias such as {@code eno1:0}; otherwise the name itself. */
+    private static String parent(String name) {
+        return name.replaceFirst("\\.\\d+$|:\\w+$", "");
+    }
+
+    private boolean isAvailable(String name) {
+        Set<String> keys = options.getOrDefault(name, Map.of()).keySet();
+        if (name.equals("lo") || !parent(name).equals(name) || keys.stream().anyMatch(VIRTUAL.asMatchPredicate())) {
+            return true;
+        }
+        // A bridge or bond that exists now is gone after a reboot, unless a command creates it.
+        return links.containsKey(name)
+                && ("other".equals(links.get(name)) || keys.contains("pre-up") || !options.containsKey(name));
+    }
+
+    private boolean hasAddress(String name, NodeName node) {
+        return values(name, "address").stream()
+                .flatMap(address -> Cidr.enclosing(address.replaceFirst("/.*", "")).stream())
+                .anyMatch(node.addresses()::contains);
+    }
+
+    private boolean isDynamic(String name) {
+        return values(name, "iface").stream().skip(1).anyMatch(word -> word.matches("dhcp|auto|ppp"));
+    }
+
+    private List<String> values(String name, String option) {
+        return options.getOrDefault(name, Map.of()).getOrDefault(option, List.of());
+    }
+}

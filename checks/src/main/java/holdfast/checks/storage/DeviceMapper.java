@@ -1,0 +1,121 @@
+package holdfast.checks.storage;
+
+import holdfast.check.Severity;
+import holdfast.text.Clean;
+import holdfast.text.VolatileText;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Parses the lines of {@code dmsetup status} (Linux, Documentation/admin-guide/device-mapper). */
+final class DeviceMapper {
+
+    private static final String INSPECT = "show the volumes: lvs -a -o name,devices,lv_health_status,sync_percent";
+    private static final String REPAIR =
+            "add a new disk to the volume group, then repair the volume: lvconvert --repair VG/LV";
+
+    /** @param status matches the start of the target's name and status */
+    private record Rule(Pattern status, Severity severity, String text, List<String> advice) {
+        Rule(String status, Severity severity, String text, String... advice) {
+            this(Pattern.compile(status), severity, text, List.of(advice));
+        }
+    }
+
+    /** The first match counts. */
+    private static final List<Rule> FAULTS = List.of(
+            new Rule(
+                    "thin-pool (?:Fail|Error|.* (?:ro|out_of_data_space|needs_check)\\b)",
+                    Severity.CRITICAL,
+                    "the thin pool %s accepts no new data",
+                    INSPECT),
+            new Rule(
+                    "error$|\\S+ (?:Fail|Error)$|striped .* A*D[AD]*$|cache .* (?:ro|needs_check)\\b|writecache -?[1-9]",
+                    Severity.CRITICAL,
+                    "the volume %s has failed",
+                    INSPECT),
+            new Rule(
+                    "raid \\S+ \\d+ [Aa]*[D-]|raid .* D$|mirror .* 1 A*[DFSRU]|mirror .* disk \\S+ [DF]$",
+                    Severity.HIGH,
+                    "a device of the volume %s has failed or is missing",
+                    INSPECT,
+                    REPAIR),
+            new Rule(
+                    "raid \\S+ \\d+ A*a|mirror .* (\\d+)/(?!\\1 )\\d+ ",
+                    Severity.MEDIUM,
+                    "the devices of the volume %s are not in sync",
+                    INSPECT),
+            new Rule(
+                    "multipath .* \\d+:\\d+ F ",
+                    Severity.MEDIUM,
+                    "a path of the multipath device %s has failed",
+                    "show the paths: multipath -ll"),
+            new Rule(
+                    "snapshot(?:-merge)? (?:Invalid|Overflow|Merge failed)",
+                    Severity.MEDIUM,
+                    "the snapshot %s is invalid",
+                    INSPECT),
+            new Rule("integrity [1-9]|verity C", Severity.MEDIUM, "the volume %s has checksum errors", INSPECT));
+
+    private static final Pattern HEALTHY = Pattern.compile(
+            String.join(
+                    "|",
+                    "linear|crypt|zero|snapshot-origin|verity V.*",
+                    "(?:thin|snapshot|snapshot-merge|writecache|integrity) [\\d /-]+",
+                    "striped [\\d :]+ A+",
+                    "raid raid\\w+ \\d+ A+ \\d+/\\d+ (?:idle|frozen|check|repair|reshape|resync|recover) [\\d ]+[Aa-]?",
+                    "mirror [\\d :/]+ A+ (?:1 core|3 disk \\S+ A)",
+                    "multipath [\\d :AED]+",
+                    "cache .* rw -",
+                    "vdo \\S+ normal .*",
+                    "thin-pool \\d+ \\d+/\\d+ \\d+/\\d+ [\\d-]+ rw (?:ignore_discard|(?:no_)?discard_passdown) (?:error|queue)_if_no_space -(?: \\d+)?"));
+
+    private static final Pattern LINE = Pattern.compile("(.+?): \\d+ \\d+ (.+)");
+    private static final Pattern THIN_POOL = Pattern.compile("thin-pool \\d+ (\\d+)/(\\d+) (\\d+)/(\\d+) ");
+
+    private DeviceMapper() {}
+
+    static boolean isRedundant(String line) {
+        return line.matches(".+?: 0 \\d+ (?:raid|mirror) .*");
+    }
+
+    static void parse(String line, Health health) {
+        Matcher fields = LINE.matcher(line.strip());
+        if (!fields.matches()) {
+            // A device may have no table yet, and the last one may just have been removed.
+            if (!line.strip().matches("\\S+:|No devices found")) {
+                health.unrecognized("dmsetup status", line);
+            }
+            return;
+        }
+        String name = Clean.line(fields.group(1).replaceFirst("-tpool$", ""), 80);
+        String status = fields.group(2);
+        for (Rule rule : FAULTS) {
+            if (rule.status().matcher(status).lookingAt()) {
+                health.fault(
+                        rule.severity(),
+                        rule.text().formatted(name),
+                        rule.advice().toArray(String[]::new));
+                return;
+            }
+        }
+        if (!HEALTHY.matcher(status).matches()) {
+            health.unrecognized("dmsetup status", line);
+        }
+        Matcher pool = THIN_POOL.matcher(status);
+        if (pool.lookingAt()) {
+            usage(name, "data", Health.percent(pool.group(3), pool.group(4)), "-L +SIZE", health);
+            usage(name, "metadata", Health.percent(pool.group(1), pool.group(2)), "--poolmetadatasize +1G", health);
+        }
+    }
+
+    private static void usage(String name, String part, long percent, String option, Health health) {
+        if (percent >= Health.FULL) {
+            health.fault(
+                    percent >= Health.CRITICALLY_FULL ? Severity.CRITICAL : Severity.HIGH,
+                    "the thin pool %s has %s %% of its %s in use: guests stop writing at 100"
+                            .formatted(name, VolatileText.of(percent), part),
+                    "show the usage: lvs -a -o name,size,data_percent,metadata_percent",
+                    "extend the pool: lvextend %s VG/POOL".formatted(option));
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package holdfast.checks.storage;
+
+import holdfast.check.Severity;
+import holdfast.probe.Partial;
+import holdfast.probe.Reading;
+import holdfast.probe.Sections;
+import holdfast.text.VolatileText;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Collects what the parsers of one probe find. It is not changed after parsing. */
+final class Health implements Partial {
+
+    /** From this percentage on, a pool or file system counts as full. */
+    static final int FULL = 90;
+
+    /** From this percentage on, the severity is raised. */
+    static final int CRITICALLY_FULL = 97;
+
+    record Fault(Severity severity, String text, List<String> advice) {}
+
+    private final Set<Fault> faults = new LinkedHashSet<>();
+    private final List<String> unrecognized = new ArrayList<>();
+
+    void fault(Severity severity, String text, String... advice) {
+        faults.add(new Fault(severity, text, List.of(advice)));
+    }
+
+    /** A fault if {@code percent} counts as full. */
+    void usage(String subject, long percent, String advice) {
+        if (percent >= FULL) {
+            fault(
+                    percent >= CRITICALLY_FULL ? Severity.HIGH : Severity.MEDIUM,
+                    "%s is %s %% full".formatted(subject, VolatileText.of(percent)),
+                    advice);
+        }
+    }
+
+    void unrecognized(String source, String line) {
+        unrecognized.add(source + ": " + line.strip());
+    }
+
+    /** The text of a section; empty if it is absent or failed. A failure is recorded, so that it hides no other section's fault. */
+    Optional<String> text(Sections sections, String name) {
+        return switch (sections.file(name)) {
+            case Reading.Known<Optional<String>>(var text) -> text;
+            case Reading.Unknown<Optional<String>>(var why) -> {
+                unrecognized.add(why);
+                yield Optional.empty();
+            }
+        };
+    }
+
+    void eachLine(Sections sections, String name, Consumer<String> parser) {
+        text(sections, name).orElse("").lines().filter(line -> !line.isBlank()).forEach(parser);
+    }
+
+    List<Fault> faults() {
+        return List.copyOf(faults);
+    }
+
+    @Override
+    public List<String> unrecognized() {
+        return List.copyOf(unrecognized);
+    }
+
+    static long percent(String used, String total) {
+        return (long) (Double.parseDouble(used) * 100 / Math.max(1, Double.parseDouble(total)));
+    }
+}

@@ -1,0 +1,102 @@
+package holdfast.checks.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.testkit.CheckBench;
+import holdfast.testkit.ScriptNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code host.boots} with the real script. The older of the two kernels has no initial RAM disk. */
+final class StartupScriptTest {
+
+    @TempDir
+    private Path root;
+
+    private ScriptNode node() {
+        return new ScriptNode(root).moving("boot|dev|proc|sys|usr");
+    }
+
+    @BeforeEach
+    void healthyNode() throws IOException {
+        node().file("/usr/bin/pmxcfs", "")
+                .file("/proc/sys/kernel/hostname", "pve1\n")
+                .file("/etc/hostname", "# comment\npve1.example.com\n")
+                .file("/etc/hosts", "192.0.2.11 pve1\n")
+                .file("/proc/net/fib_trie", "|-- 192.0.2.11\n /32 host LOCAL\n")
+                .file("/proc/1/mounts", "")
+                .file("/sys/class/net/eno1/ifindex", "2")
+                .file("/etc/network/interfaces", "auto lo\niface lo inet loopback\n\nsource interfaces.d/*\n")
+                .file(
+                        "/etc/network/interfaces.d/bridge",
+                        "auto vmbr0\niface vmbr0 inet static\n\taddress 192.0.2.11/24\n\tbridge_ports eno1\n\twpa-psk secret\n")
+                .file("/etc/corosync/corosync.conf", "totem {\n  secauth: on\n}\n")
+                .file("/etc/corosync/authkey", "secret".repeat(43))
+                .file("/boot/vmlinuz-6.8.12-11-pve", "kernel")
+                .file("/boot/initrd.img-6.8.12-11-pve", "initrd")
+                .file("/boot/vmlinuz-6.8.12-9-pve", "kernel");
+        grubDefault("0");
+    }
+
+    private void grubDefault(String choice) throws IOException {
+        String config = Files.readString(Path.of("src/test/resources/boot/grub.cfg"));
+        node().file("/boot/grub/grub.cfg", config.replace("set default=\"0\"", "set default=\"%s\"".formatted(choice)));
+    }
+
+    private CheckBench check() {
+        String output =
+                node().run(Startup.PROBE.commands().findFirst().orElseThrow()).stdout();
+        assertThat(output).doesNotContain("secret");
+        return CheckBench.bench(new Boots(), new StartupNode().source().answers("host.startup", output));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "1", "7", "removed>entry", "${saved_entry}"})
+    void defaultThatResolvesToTheNewestKernelPasses(String choice) throws Exception {
+        grubDefault(choice);
+        check().passes("GRUB starts the kernel 6.8.12-11-pve");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1>1",
+        "'Advanced options for Proxmox VE GNU/Linux>Proxmox VE GNU/Linux, with Linux 6.8.12-9-pve'",
+        "gnulinux-advanced-6d1e0f9a>gnulinux-6.8.12-9-pve-advanced-6d1e0f9a"
+    })
+    void selectedKernelIsTheOneThatIsChecked(String choice) throws Exception {
+        grubDefault(choice);
+        check().fails("/boot/initrd.img-6.8.12-9-pve is not there");
+        grubDefault("${saved_entry}");
+        node().file("/boot/grub/grubenv", "# GRUB Environment Block\nsaved_entry=" + choice + "\n####");
+        check().fails("/boot/initrd.img-6.8.12-9-pve is not there");
+    }
+
+    @Test
+    void defaultWithoutAKernelFailsAndAVariableIsUnknown() throws Exception {
+        node().file("/boot/grub/custom.cfg", "menuentry 'Setup' --id uefi-firmware {\n\tfwsetup\n}\n");
+        grubDefault("uefi-firmware");
+        check().fails("GRUB starts the entry 'Setup'");
+        grubDefault("${mine}");
+        check().doesNotRecognize("${mine}");
+    }
+
+    @Test
+    void otherHostNameFails() throws Exception {
+        node().file("/etc/hostname", "pve-new\n");
+        check().fails("/etc/hostname has the name pve-new");
+    }
+
+    @Test
+    void corosyncKeyIsNeededOnlyForEncryption() throws Exception {
+        Files.delete(root.resolve("etc/corosync/authkey"));
+        check().fails("authkey is missing");
+        node().file("/etc/corosync/corosync.conf", "totem {\n  secauth: off\n}\n");
+        check().passes();
+    }
+}
