@@ -73,6 +73,18 @@ final class LargeClusterTest extends OwnState {
     }
 
     @Test
+    void currentStorageFaultIsNotDatedByTheCachedDiskStatus() throws IOException {
+        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+            scan(cluster, "storage.redundancy");
+            assertThat(scan(cluster, "storage.redundancy").out()).contains("(as of ");
+            cluster.node(1).file("/state/df", "96\n");
+            assertThat(scan(cluster, "storage.redundancy").out())
+                    .contains("/ is 96 % full")
+                    .doesNotContain("(as of ");
+        }
+    }
+
+    @Test
     void fewMembersAndThoseWithoutAServerGetOneScript() throws IOException {
         try (PracticeCluster fleet = PracticeCluster.fleet(5, 6)) {
             fleet.nodes().forEach(PracticeNode::record);
