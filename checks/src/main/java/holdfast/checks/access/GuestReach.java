@@ -53,6 +53,7 @@ record GuestReach(
 
     static final String PRUNE = "Datastore.Allocate";
 
+    private static final String DELETE = "VM.Allocate";
     private static final String HA = "Sys.Console";
 
     /**
@@ -66,7 +67,7 @@ record GuestReach(
     record Rights(String privilege, SortedSet<Integer> on, Set<Held> by, Set<Held> limits) {
 
         /**
-         * Whether it is about the cluster and not about something in it: a right on the only guest is not, but one on a pool
+         * Whether it is about the cluster and not about something in it: a right on the only guest is not, but deletion in a pool
          * that holds all guests is.
          */
         boolean isEverywhere(int guests) {
@@ -78,7 +79,9 @@ record GuestReach(
             roles.forEach(held -> held.grants().forEach(grant -> places.add(grant.path())));
             return places.stream().anyMatch(EVERYWHERE::contains)
                     || (on.size() == guests
-                            && (places.size() > 1 || places.stream().anyMatch(path -> path.startsWith("/pool/"))));
+                            && (places.size() > 1
+                                    || (privilege.equals(DELETE)
+                                            && places.stream().anyMatch(path -> path.startsWith("/pool/")))));
         }
 
         List<Grant> grants() {
@@ -93,7 +96,7 @@ record GuestReach(
     static GuestReach of(
             Access access, Principal subject, List<Guest> guests, SortedMap<String, String> backupStorages) {
         Optional<Principal> owner = owner(access, subject);
-        Rights delete = rights("VM.Allocate", owner);
+        Rights delete = rights(DELETE, owner);
         Rights stop = rights("VM.PowerMgmt", owner);
         SortedSet<Integer> backups = new TreeSet<>();
         for (Guest guest : guests) {

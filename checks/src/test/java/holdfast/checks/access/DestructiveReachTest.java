@@ -100,6 +100,8 @@ final class DestructiveReachTest {
                 // A tenant, and a token that creates and deletes guests in its own pool.
                 "pool:t1::100,101::\nacl:1:/pool/t1:alice@pve:PVEAdmin:\nacl:1:/storage:alice@pve:PVEDatastoreUser:\n",
                 "pool:t1::100::\npool:t1/ci::101::\nacl:1:/pool/t1:bob@pve,bob@pve!ci:PVEVMAdmin:\nacl:1:/storage:bob@pve,bob@pve!ci:PVEDatastoreUser:\n",
+                // Operators who start and stop the guests of the only pool.
+                "pool:t1::100,101,102::\nacl:1:/pool/t1:alice@pve:PVEVMUser:\n",
                 // A tenant's own backup storage.
                 "pool:t1::100:local:\nacl:1:/pool/t1:alice@pve:PVEAdmin:\n",
                 // What makes backups, and what looks.
