@@ -18,7 +18,7 @@ while (<$in>) {
 }
 close($in) or give_up("journalctl ended with status " . ($? >> 8));
 my %failed = map { $_->[2] => 1 } grep { $_->[3] =~ /^Failed (?:password|keyboard)/ } @words;
-my (%count, %first, %last, %tried, %row, %broken, %unstopped, %guessed, %unrecognized, $tickets);
+my (%count, %first, %last, %tried, %row, %broken, %unstopped, %guessed, %unrecognized, $tickets, $has_log);
 # The addresses that received a ticket in the three seconds from this time on. The journal has no address for a successful API login.
 # The web interface gets status 200 for a failure, too, but a much shorter response.
 sub ticket_holders {
@@ -27,6 +27,7 @@ sub ticket_holders {
         $tickets = {};
         for my $file (map { "/var/log/pveproxy/access.log$_" } ".1", "") {
             open(my $log, "<", $file) or next;
+            $has_log = 1;
             while (my $line = <$log>) {
                 next if index($line, "/access/ticket") < 0;
                 my ($address, $when, $length) = $line =~ m{^(?:::ffff:)?(\S+) - \S+ \[(\S+) \S+ "POST /api2/\w+/access/ticket[ ?/].*" 200 (\d+)$} or next;
@@ -72,9 +73,9 @@ for (reverse @words) {
     if ($worked && $kind eq "api") {
         my %before = map { $_ => scalar grep { $_ > $time - 3600 } @{$row{"api\t$_"} // []} } keys %guessed;
         my @suspects = grep { $before{$_} >= 10 } keys %before or next;
-        # Without the access log, a success counts for the addresses that failed for the same user.
+        # Opening a console logs the same line, but gets no ticket. Without the access log, a success counts for the addresses that failed for the same user.
         my %holders = map { $_ => 1 } ticket_holders($time);
-        for (grep { %holders ? $holders{$_} : $guessed{$_}{$user} } @suspects) {
+        for (grep { $has_log ? $holders{$_} : $guessed{$_}{$user} } @suspects) {
             $broken{"$user\t$_\t$time"} = $before{$_};
             delete $row{"api\t$_"};
             delete $guessed{$_};

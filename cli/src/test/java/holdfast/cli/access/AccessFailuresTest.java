@@ -113,6 +113,10 @@ final class AccessFailuresTest {
             cluster.node(1).file(log, ticket("203.0.113.9", 77) + ticket("192.0.2.7", 780));
             assertThat(authFailures(cluster)).contains("at most 15 failed logins");
 
+            // A console was opened.
+            cluster.node(1).file(log, ticket("203.0.113.9", 77));
+            assertThat(authFailures(cluster)).contains("at most 15 failed logins");
+
             cluster.node(1).file(log, ticket("203.0.113.9", 780));
             assertThat(authFailures(cluster)).contains("root@pam on pve1 from 203.0.113.9, after 15 failures");
         }
