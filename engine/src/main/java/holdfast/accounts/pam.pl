@@ -48,6 +48,10 @@ sub entries_of {
 sub login_inputs {
     my @paths = map { "/etc/$_" } qw(passwd shadow group shells profile bash.bashrc hosts.allow hosts.deny ssh/sshrc);
     push @paths, map { entries_of("/etc/$_") } qw(pam.d profile.d security security/access.d security/limits.d);
+    my %homes = (slurp("/etc/passwd") // "") =~ /^([^:\n]+)(?::[^:\n]*){4}:([^:\n]+)/mg;
+    for my $home (grep { defined } @homes{@ARGV}) {
+        push @paths, map { "$home/$_" } qw(.profile .bash_profile .bashrc .ssh/rc);
+    }
     my $sum = 0;
     $sum = ($sum * 31 + $_) % 2**32 for map { (stat)[1, 7, 10] } @paths;
     return $sum;

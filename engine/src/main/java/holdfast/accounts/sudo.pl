@@ -17,6 +17,10 @@ my ($packaged, @answered, @rules, @failed);
 my %seen;
 # Accounts with a shell come first, in case time runs out.
 my @users = sort { ($accounts{$a}[6] // "") =~ /nologin|false/ <=> ($accounts{$b}[6] // "") =~ /nologin|false/ || $a cmp $b } keys %accounts;
+# A directory can list thousands. Those that are left out make the result unknown.
+my %local = map { $_ => 1 } needed("/etc/passwd") =~ /^([^:\s]+):/mg;
+my $from_directory = 0;
+@users = grep { $local{$_} || $from_directory++ < 100 } @users;
 for my $user (grep { !$seen{$_}++ && (!$accounts{$_} || $accounts{$_}[2] ne "0") } @named, @users) {
     my ($listing, $status) = !installed_sudo() ? ("", 0) : time > $deadline ? ("", 124) : output("sudo", "-l", "-U", $user);
     if ($status != 124 && $listing =~ /^(.*)^User \N* may run the following commands\N*\n(.*)/ms) {
@@ -61,7 +65,8 @@ sub rules {
     my $owner = $defaults =~ /(?<!!)\b(?:root|target|runas)pw\b/ ? "root" : $user;
     # A user who controls the environment of a program controls the program.
     my $kept = join " ", $header =~ /env_keep\+?=("[^"]*"|\S+)/g;
-    my $environment = $header =~ /(?<!!)\bsetenv\b|!env_reset/ || $kept =~ /(?<!\w)(?:\*|LD_|PERL|PYTHON|BASH_ENV|\w*PAGER|LESS)/;
+    my $environment = $header =~ /(?<!!)\bsetenv\b|!env_reset|\brunchroot=/
+        || grep { !/^(?:LANG|LANGUAGE|LINGUAS|LC_\w*\*?|TZ|TERM|COLORS|DISPLAY|HOSTNAME|SSH_AUTH_SOCK|SSH_CLIENT|SSH_CONNECTION|\w+_proxy|\w+_PROXY)$/ } $kept =~ /[^\s",]+/g;
     my $now = sprintf "%04d%02d%02d%02d%02d%02dZ", (gmtime)[5] + 1900, (gmtime)[4] + 1, (gmtime)[3, 2, 1, 0];
     my @found;
     for my $line (grep { /\S/ && !/^sudo: unable to resolve host/ } split /\n/, $lines) {
@@ -140,7 +145,7 @@ sub kind {
     return "shell" if $command eq "ALL";
     return "unrecognized" if $command !~ m{^(?:[/^]|sudoedit\b|list$)};
     my ($program, $arguments) = split / /, $command, 2;
-    return "accepted" if $accepted{$command} || $accepted{$program};
+    return "accepted" if !$unconfined && ($accepted{$command} || $accepted{$program});
     my $name = $program =~ m{^/(?:usr/)?s?bin/([^/]*)$} ? $1 : "-";
     return "shell" if $name =~ /^(?:\*?|su|env|(?:ba|da|z|k)?sh)$/ && ($arguments // "*") =~ /^(?:\*|""|-|root|- root)$/;
     return "command" if $unconfined;

@@ -147,4 +147,23 @@ final class AccountScriptsTest {
                         new PamModule("sshd", false, "pam_access"),
                         new PamModule("sudo", true, "pam_faillock"));
     }
+
+    @Test
+    void keptEnvironmentOrAControlledLogDirectoryGivesRoot() {
+        passwd("mon:x:1000:1::/:/bin/sh\n");
+        String policy = "host: { accepted_sudo_commands: [/opt/check] }";
+        node.program("sudo", "cat @ROOT@/listings");
+        String listing = "Matching Defaults entries for mon on n9:\n    env_reset, env_keep+=\"%s\"\n\n"
+                + "User mon may run the following commands on n9:\n    (root) NOPASSWD: %s\n";
+
+        node.file("/listings", listing.formatted("LANG LC_* https_proxy", "/usr/bin/ceph -s, /opt/check"));
+        assertThat(read(policy).privileged()).doesNotContain("mon");
+        for (String unsafe : List.of(
+                listing.formatted("LANG HOME", "/usr/bin/ceph -s"),
+                listing.formatted("LANG", "SETENV: /opt/check"),
+                listing.formatted("LANG", "/usr/bin/tail /var/log/mon/agent.log"))) {
+            node.file("/listings", unsafe);
+            assertThat(read(policy).privileged()).as(unsafe).contains("mon");
+        }
+    }
 }
