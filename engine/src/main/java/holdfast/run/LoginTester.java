@@ -22,6 +22,7 @@ import holdfast.session.Readings;
 import holdfast.text.Clean;
 import holdfast.text.Digests;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
@@ -91,7 +92,8 @@ final class LoginTester {
                     && last.question().equals(inputs)
                     && last.at()
                             .truncatedTo(ChronoUnit.DAYS)
-                            .equals(readings.now().truncatedTo(ChronoUnit.DAYS))) {
+                            .equals(readings.now().truncatedTo(ChronoUnit.DAYS))
+                    && !isOldFailure(last, readings.now())) {
                 return Optional.of(last.text());
             }
             Result result = attempt(login.get(), test);
@@ -102,6 +104,12 @@ final class LoginTester {
         } catch (NodeException e) {
             return Optional.of(new Result(Outcome.INCOMPLETE, Clean.line(e.why(), 300)).text());
         }
+    }
+
+    /** A lost connection looks like a refusal, so a failure is cached for only an hour. */
+    private static boolean isOldFailure(KeptAnswer last, Instant now) {
+        return last.text().startsWith(new Result(Outcome.FAILED, "").text().strip())
+                && last.at().isBefore(now.minus(Duration.ofHours(1)));
     }
 
     private static String inputs(Probe<?> probe, Readings readings) {
@@ -127,7 +135,9 @@ final class LoginTester {
         isSafe = Optional.of(false);
         Optional<Connection> opened = login.open();
         if (opened.isEmpty()) {
-            return new Result(Outcome.FAILED, "sshd refused a login with a listed key; 'journalctl -u ssh' shows why");
+            return new Result(
+                    Outcome.FAILED,
+                    "sshd refused a login with a listed key; 'journalctl -u ssh' shows why, and 'scan --deep' tries again");
         }
         isSafe = Optional.of(true);
         try (Connection connection = opened.get()) {

@@ -18,6 +18,7 @@ import holdfast.probe.LoginTest.Result;
 import holdfast.probe.Partial;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
+import holdfast.text.Cidr;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -111,7 +112,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         Verdict written = judgeWritten(facts, policy);
         return written instanceof Verdict.NotApplicable
                         || policy.sshd().breakGlass().stream()
-                                .anyMatch(user -> assess(user, facts).holdsAnyway())
+                                .anyMatch(user -> assess(user, facts, policy).holdsAnyway())
                 ? written
                 : facts.configuration().sshd().inForce(written);
     }
@@ -122,7 +123,8 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         if (users.isEmpty()) {
             return notApplicable("the policy names nobody in sshd.break_glass");
         }
-        List<Assessment> all = users.stream().map(user -> assess(user, facts)).toList();
+        List<Assessment> all =
+                users.stream().map(user -> assess(user, facts, policy)).toList();
         List<Assessment> failed =
                 all.stream().filter(one -> !one.faults().isEmpty()).toList();
         List<String> evidence = failed.stream()
@@ -178,7 +180,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         return assessments.map(Assessment::user).collect(Collectors.joining(", "));
     }
 
-    private static Assessment assess(String user, Facts facts) {
+    private static Assessment assess(String user, Facts facts, Policy policy) {
         Configuration configuration = facts.configuration();
         if (!(configuration.accounts().named(user) instanceof Reading.Known<Optional<Account>>(var account))) {
             return Assessment.doubtful(user, "the lookup of the account timed out");
@@ -189,6 +191,21 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         Optional<Result> result = configuration.isThisRun(user)
                 ? Optional.of(new Result(Outcome.ROOT, ""))
                 : Optional.ofNullable(facts.results().get(user));
+        List<EmergencyLogin> logins = configuration.logins(account.get());
+        boolean hasAdminNetworks =
+                logins.stream().anyMatch(login -> login.caller().kind() == Sshd.Kind.ADMIN);
+        // pam_access decides by address, so a login from outside the admin networks says nothing about them.
+        boolean isOtherAddress = hasAdminNetworks
+                && logins.stream()
+                        .anyMatch(login -> login.caller().kind() == Sshd.Kind.CLIENT
+                                && login.dependsOnAddress()
+                                && Cidr.address(login.caller().address())
+                                        .filter(address -> policy.firewall().adminNetworks().stream()
+                                                .anyMatch(network -> network.contains(address)))
+                                        .isEmpty());
+        if (isOtherAddress) {
+            result = Optional.of(new Result(Outcome.INCOMPLETE, "this machine is not in firewall.admin_networks"));
+        }
         if (result.isPresent() && result.get().outcome() == Outcome.FAILED) {
             return Assessment.failed(user, List.of(result.get().detail()), true);
         }
@@ -196,13 +213,11 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         if (trouble.isPresent()) {
             return Assessment.doubtful(user, trouble.get());
         }
-        List<EmergencyLogin> logins = configuration.logins(account.get());
-        boolean hasAdminNetworks =
-                logins.stream().anyMatch(login -> login.caller().kind() == Sshd.Kind.ADMIN);
+        Optional<Result> applicable = result;
         // One admin network is enough. The controller's own address counts where the policy names none.
         return logins.stream()
                 .filter(login -> !hasAdminNetworks || login.caller().kind() == Sshd.Kind.ADMIN)
-                .map(login -> assess(login, result))
+                .map(login -> assess(login, applicable))
                 .min(Comparator.comparingInt((Assessment one) -> one.faults().size())
                         .thenComparingInt(one -> one.doubts().size()))
                 .orElseGet(() -> Assessment.doubtful(user, "sshd was not asked about it"));
@@ -222,6 +237,9 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         List<String> doubts = new ArrayList<>();
         if (outcome == Outcome.INCOMPLETE) {
             doubts.addAll(login.loginDoubts());
+        }
+        if (login.mayHaveUsedSharedKeyOnly()) {
+            doubts.add("RevokedKeys may list its keys");
         }
         if (outcome != Outcome.ROOT) {
             doubts.addAll(login.sudoDoubts());

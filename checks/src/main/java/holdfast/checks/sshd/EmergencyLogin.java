@@ -109,6 +109,19 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         return doubts;
     }
 
+    boolean dependsOnAddress() {
+        return usesPam()
+                && accounts.pam().stream()
+                        .anyMatch(module ->
+                                module.service().equals("sshd") && module.name().equals("pam_access"));
+    }
+
+    /** Whether a login can succeed with a key from /etc/pve although the local keys are revoked. */
+    boolean mayHaveUsedSharedKeyOnly() {
+        return !caller.setting("revokedkeys").equals("none")
+                && files(account.name()).anyMatch(KeyFile::isShared);
+    }
+
     /** The same for sudo. */
     List<String> sudoDoubts() {
         if (account.isRoot()) {

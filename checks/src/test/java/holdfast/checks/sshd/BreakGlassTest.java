@@ -256,4 +256,14 @@ final class BreakGlassTest {
                 .under("sshd: { break_glass: [root] }")
                 .passes();
     }
+
+    @Test
+    void loginFromOutsideTheAdminNetworksDoesNotDecidePamAccess() {
+        SshdNode node = openToOps().admin("203.0.113.1").pam("sshd account pam_access");
+        for (Outcome outcome : new Outcome[] {Outcome.ROOT, Outcome.FAILED}) {
+            bench(new BreakGlass(), node.source().loginTest("ops", outcome, ""))
+                    .under("{ sshd: { break_glass: [ops] }, firewall: { admin_networks: [203.0.113.0/24] } }")
+                    .cannotTell("this machine is not in firewall.admin_networks");
+        }
+    }
 }
