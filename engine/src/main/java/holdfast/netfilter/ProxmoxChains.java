@@ -96,9 +96,11 @@ public record ProxmoxChains(
                                 && rules(rulesets.getFirst(), NFT + "input").stream()
                                         .anyMatch(leadsTo(NFT + "cluster-in")))
                         .flatMap(ProxmoxChains::nftPolicy),
-                Stream.concat(
+                Stream.of(
+                                rulesets.getFirst().unrecognized().stream(),
                                 hooks.stream().filter(hook -> !hook.sure()).map(hook -> "the flags of " + hook.chain()),
                                 first(rulesets, true, open).stream())
+                        .flatMap(Function.identity())
                         .toList());
     }
 

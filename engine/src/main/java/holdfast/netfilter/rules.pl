@@ -190,7 +190,7 @@ sub completed {
 # A kernel with nf_tables built in has no entry in /sys/module, and no module that a query could load.
 my $loaded = -d "/sys/module/nf_tables";
 my ($release) = (slurp("/proc/sys/kernel/osrelease") // "") =~ /^(\S*)/;
-my $nftables = $loaded || (-d "/proc/net/netfilter" && !grep { -e "/lib/modules/$release/kernel/net/netfilter/nf_tables.ko$_" } "", qw(.xz .zst .gz));
+my $nftables = $loaded || (-d "/proc/net/netfilter" && (!-e "/proc/modules" || (slurp("/lib/modules/$release/modules.builtin") // "") =~ m{/nf_tables\.ko$}m));
 if ($nftables && installed("nft")) {
     my ($text, $status) = output("nft", "-j", "list", "ruleset");
     my @objects;

@@ -123,7 +123,7 @@ sub excluded {
     my @disks = grep { $disks{$_} !~ m{\bmedia=cdrom\b|cloudinit} && !(/^mp/ && $disks{$_} =~ m{^/|\bvolume=/}) } sort keys %disks;
     my %option = map { ($_ => ($disks{$_} =~ /(?:^|,)\s*backup=([^,]*)/)[0] // (/^mp/ ? "default" : 1)) } @disks;
     my @excluded = grep { $option{$_} !~ /^(?:1|on|yes|true)$/i } @disks;
-    my ($boot) = grep { $option{$_} } map { split /;/ } $text =~ /^boot:.*\border=([\w;]+)/m, $text =~ /^bootdisk:\s*(\w+)/m;
+    my ($boot) = grep { exists $option{$_} } map { split /;/ } $text =~ /^boot:.*\border=([\w;]+)/m, $text =~ /^bootdisk:\s*(\w+)/m;
     return map {
         $option{$_} eq "default" ? row("excluded", $guest, $_, "default")
             : $option{$_} !~ /^(?:0|off|no|false)$/i ? row("unrecognized", "the backup option of $_ of guest $guest")

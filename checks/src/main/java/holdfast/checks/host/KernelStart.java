@@ -185,12 +185,19 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
             return Optional.empty();
         }
         GrubMenu.Entry entry = menu.get().started();
+        if (isRecovery(entry)) {
+            return Optional.of("starts in recovery mode");
+        }
         if (!isSame(entry.kernel(), kernel)) {
             return Optional.of("starts %s, not %s".formatted(name(entry), name(kernel)));
         }
         return entry.hasInitrd()
                 ? partition.lack(entry.kernel(), startup.kernels())
                 : Optional.of("starts %s without its initial RAM disk".formatted(name(kernel)));
+    }
+
+    private static boolean isRecovery(GrubMenu.Entry entry) {
+        return entry.id().contains("-recovery-");
     }
 
     private static String name(GrubMenu.Entry entry) {
@@ -276,6 +283,14 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                     Remedy.steps(UPDATE_GRUB)));
         }
         GrubMenu.Entry entry = menu.started();
+        if (isRecovery(entry)) {
+            return broken(new Obstacle(
+                    "GRUB starts in recovery mode, without network",
+                    Severity.HIGH,
+                    refused(
+                            "the default entry was set by hand",
+                            "change GRUB_DEFAULT in /etc/default/grub, then: update-grub")));
+        }
         boolean isInstalled =
                 Stream.of(IMAGE, DISK).allMatch(file -> startup.kernels().getOrDefault(file + entry.kernel(), 0L) > 0);
         Severity severity = isInstalled && entry.hasInitrd() ? Severity.MEDIUM : Severity.HIGH;

@@ -112,9 +112,13 @@ record NetworkConfig(
         if (isOwn
                 && !isEmpty()
                 && unrecognized.isEmpty()
-                && started.stream().noneMatch(name -> hasAddress(name, node) || isDynamic(name))) {
-            obstacles.add(
-                    obstacle("no interface that starts at boot has the address of " + node.text(), Severity.HIGH));
+                && started.stream().noneMatch(name -> hasAddress(name, node) || mayGetAddress(name, node))) {
+            obstacles.add(obstacle(
+                    "no interface that starts at boot has the address of " + node.text(),
+                    // A VPN or routing service may set it.
+                    links.keySet().stream().anyMatch(name -> name.matches("(?:wg|tailscale|zt|tun|dummy).*"))
+                            ? Severity.LOW
+                            : Severity.HIGH));
         }
         return obstacles;
     }
@@ -162,6 +166,14 @@ record NetworkConfig(
         return values(name, "address").stream()
                 .flatMap(address -> Cidr.enclosing(address.replaceFirst("/.*", "")).stream())
                 .anyMatch(node.addresses()::contains);
+    }
+
+    /** Whether it gets a dynamic address of the same family as one of the node's. */
+    private boolean mayGetAddress(String name, NodeName node) {
+        String stanzas = String.join(" ", values(name, "iface"));
+        return node.addresses().stream()
+                .anyMatch(address -> stanzas.matches(".* %s (?:dhcp|auto|ppp)\\b.*"
+                        .formatted(address.toString().contains(":") ? "inet6" : "inet")));
     }
 
     private boolean isDynamic(String name) {

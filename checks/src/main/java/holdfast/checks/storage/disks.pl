@@ -9,6 +9,8 @@ my $disks = "";
 for my $disk (@disks) {
     # The paths of a multipath device lead to remote storage.
     next if grep { (slurp("/sys/block/$_/dm/uuid") // "") =~ /^mpath-/ } entries("/sys/block/$disk/holders");
+    # A virtual disk has no SMART data; 4 is smartctl's status for that.
+    if ((slurp("/sys/block/$disk/device/vendor") // "") =~ /^(?:QEMU|VMware|Msft|Google)\b/) { $disks .= "$disk 4\n"; next }
     # A sleeping disk is not woken. The exit status has the result (smartctl(8), EXIT STATUS).
     my ($text, $status) = output("smartctl", "-n", "standby", "-H", "/dev/$disk");
     # smartctl also reports a hot NVMe disk as failing (smartmontools, nvmeprint.cpp).

@@ -14,7 +14,8 @@ if (!-e "/run/systemd/container") {
         $missing .= "$system $_\n" for grep { -e "$btrfs/$system/devinfo/$_/missing" && value("$btrfs/$system/devinfo/$_/missing") } entries("$btrfs/$system/devinfo");
     }
     section("btrfs", $missing);
-    if (grep { /^dm-/ } entries("/sys/block")) { told("volumes", "dmsetup", "status") } else { absent("volumes") }
+    # Without --noflush, the query commits a thin pool's metadata, and can block on a stalled disk.
+    if (grep { /^dm-/ } entries("/sys/block")) { told("volumes", "dmsetup", "status", "--noflush") } else { absent("volumes") }
 }
 
 # Rows: NAME directory PATH for df; NAME usage TOTAL USED as pvestatd last reported it, so that no server is contacted; NAME inactive.
@@ -29,7 +30,9 @@ sub storage_rows {
     for my $name (sort keys %all) {
         my ($type, $path, $nodes) = @{ $all{$name} }{qw(type path nodes)};
         next if $type =~ /^(?:rbd|cephfs)$/ || $nodes && !grep { $_ eq $node } split /[,; ]+/, $nodes;
-        if ($type =~ /^(?:dir|btrfs)$/ && $path && !grep({ index("$path/", "$_/") == 0 } @remote) && -d $path) { print "$name directory $path\n" }
+        # pvestatd reports nothing for a storage whose mount point is empty.
+        my $unmounted = ($all{$name}{is_mountpoint} // "no") !~ /^(?:0|no|off|false)$/ && defined $metrics && !$usage{$name};
+        if ($type =~ /^(?:dir|btrfs)$/ && !$unmounted && $path && !grep({ index("$path/", "$_/") == 0 } @remote) && -d $path) { print "$name directory $path\n" }
         elsif ($usage{$name}) { print "$name usage ", $usage{$name} =~ tr/:/ /r, "\n" if $type ne "lvm" }
         elsif (defined $metrics && $type =~ /^(?:dir|btrfs|zfspool|lvm|lvmthin)$/) { print "$name inactive\n" }
     }

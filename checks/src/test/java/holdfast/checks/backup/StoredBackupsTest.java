@@ -241,6 +241,7 @@ final class StoredBackupsTest {
             value = {
                 "scsi0: l:d0,backup=0/ide2: none,media=cdrom/efidisk0: l:e | scsi0 system",
                 "boot: order=ide2;scsi0/scsi0: l:d0,backup=no/scsi1: l:d1 | scsi0 system",
+                "boot: order=scsi0;ide2/scsi0: l:d0,backup=0/scsi1: l:d1 | scsi0 system",
                 "boot: order=scsi0/scsi0: l:d0/scsi1: l:d1,backup=0/[snap]/scsi0: l:d0,backup=0 | scsi1 data",
                 "rootfs: l:d0/mp0: l:d1,size=1G/mp1: l:d2,backup=1 | mp0 default"
             })

@@ -279,6 +279,14 @@ final class BootsTest {
                                 "interfaces",
                                 "auto vmbr0 eno5\niface vmbr0 inet dhcp\nbridge-ports eno1\niface eno5 inet manual"))
                 .passes();
+        on(node().with("interfaces", "auto vmbr0\n" + bridge.replace(".11/", ".12/") + "\niface vmbr0 inet6 auto"))
+                .fails("no interface that starts at boot has the address");
         on(node().with("interfaces", "auto lo\niface lo inet loopback")).cannotTell("configures no address");
+    }
+
+    @Test
+    void recoveryEntryAsTheDefaultFails() {
+        on(node().with("grub", StartupNode.menu("1>0", NEW).replace(NEW + "-advanced", NEW + "-recovery")))
+                .failsAs(Severity.HIGH, "GRUB starts in recovery mode");
     }
 }
