@@ -291,7 +291,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                 case UNKNOWN ->
                     former.status() != Finding.Status.UNKNOWN ? Optional.of(Difference.Kind.UNTOLD) : Optional.empty();
                 case PASS, SKIP ->
-                    switch (former.status()) {
+                    switch (former.undetermined() ? Finding.Status.UNKNOWN : former.status()) {
                         case FAIL, WAIVED -> Optional.of(Difference.Kind.FIXED);
                         case UNKNOWN -> told ? Optional.of(Difference.Kind.TOLD) : Optional.empty();
                         case PASS, SKIP ->

@@ -309,8 +309,9 @@ final class OscalReport {
         target.put("type", "objective-id");
         target.put("target-id", token(check));
         ObjectNode state = target.putObject("status");
-        boolean failing = all.stream().anyMatch(told -> told.finding().failing());
-        boolean unknown = all.stream().anyMatch(told -> told.finding().status() == Finding.Status.UNKNOWN);
+        boolean failing = all.stream()
+                .anyMatch(told -> told.finding().failing() && !told.finding().undetermined());
+        boolean unknown = all.stream().anyMatch(told -> told.finding().undetermined());
         state.put("state", failing || unknown ? "not-satisfied" : "satisfied");
         state.put("reason", failing ? "fail" : unknown ? "other" : "pass");
         if (unknown && !failing) {

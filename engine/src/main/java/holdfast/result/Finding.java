@@ -79,9 +79,17 @@ public record Finding(
                 fingerprint);
     }
 
-    /** Whether it fails, accepted or not: the verdict of the check itself. */
+    /** Whether it fails or is waived. */
     public boolean failing() {
         return status == Status.FAIL || status == Status.WAIVED;
+    }
+
+    /** Starts the message of a waived finding whose result was unknown. */
+    public static final String UNKNOWN_PREFIX = "unknown: ";
+
+    /** Whether the check's own result is unknown, waived or not. */
+    public boolean undetermined() {
+        return status == Status.UNKNOWN || (status == Status.WAIVED && message.startsWith(UNKNOWN_PREFIX));
     }
 
     /** Whether somebody had accepted it until a day that has passed. */

@@ -106,7 +106,7 @@ final class Findings {
     }
 
     private Finding waivedUnknown(Said said, Waiver waiver) {
-        return withoutAdvice(said, Finding.Status.WAIVED, "unknown: " + message(said), Optional.of(waiver));
+        return withoutAdvice(said, Finding.Status.WAIVED, Finding.UNKNOWN_PREFIX + message(said), Optional.of(waiver));
     }
 
     private Finding withoutAdvice(Said said, Finding.Status status, String message, Optional<Waiver> waiver) {

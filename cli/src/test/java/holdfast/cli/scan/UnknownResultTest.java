@@ -49,6 +49,16 @@ final class UnknownResultTest {
     }
 
     @Test
+    void waivedUnknownIsNoProvenFailureInOscal() throws IOException {
+        Path report = Files.writeString(
+                directory.resolve("report.json"),
+                waived(withUnrecognizedLines(), "2099-01-01").out());
+        assertThat(Invocation.of("report", "show", report.toString(), "--format", "oscal")
+                        .out())
+                .containsPattern("\"reason\" ?: \"other\"");
+    }
+
+    @Test
     void waiverDoesNotHideAnUnreachableNode() throws IOException {
         Invocation scan = waived(Replay.of(Replay.PVE9, directory).down("pve2"), "2099-01-01");
         assertThat(scan.code()).isEqualTo(3);
