@@ -31,12 +31,12 @@ public record GuestPlacement(
 
     /** The expected lines of HA's configuration, as {@code member-load.pl} prints it. */
     public static final Map<String, String> LINES = Map.of(
-            "resources", "(?:vm|ct):\\s*\\d+|group\\s+\\S+|state\\s+(?:started|enabled|stopped|disabled|ignored)",
-            "groups", "group:\\s*\\S+|nodes\\s.+|restricted(?:\\s+[01])?",
+            "resources", "#.*|(?:vm|ct):\\s*\\d+|group\\s+\\S+|state\\s+(?:started|enabled|stopped|disabled|ignored)",
+            "groups", "#.*|group:\\s*\\S+|nodes\\s.+|restricted(?:\\s+[01])?",
             "rules",
-                    "(?:node|resource)-affinity:\\s*\\S+|affinity\\s+(?:positive|negative)|(?:nodes|resources)\\s.+|(?:strict|disable)(?:\\s+[01])?",
-            "storages", "[a-z0-9_-]+:\\s*\\S+|nodes\\s.+|(?:shared|disable)(?:\\s+[01])?",
-            "replication", "local:\\s*\\d+-\\d+|target\\s+\\S+|disable(?:\\s+[01])?",
+                    "#.*|(?:node|resource)-affinity:\\s*\\S+|affinity\\s+(?:positive|negative)|(?:nodes|resources)\\s.+|(?:strict|disable)(?:\\s+[01])?",
+            "storages", "#.*|[a-z0-9_-]+:\\s*\\S+|nodes\\s.+|(?:shared|disable)(?:\\s+[01])?",
+            "replication", "#.*|local:\\s*\\d+-\\d+|target\\s+\\S+|disable(?:\\s+[01])?",
             "watchdog", "open|armed");
 
     /** Types that are shared without being told so (pve-storage, Storage/Plugin.pm), over both releases. */

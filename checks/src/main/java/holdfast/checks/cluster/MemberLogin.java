@@ -103,6 +103,12 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         if (!unread.isEmpty()) {
             return unknown("%s", String.join("; ", unread));
         }
+        long online = tried.stream().flatMap(List::stream).distinct().count();
+        if (tried.size() < online * (online - 1)) {
+            return pass(
+                    "%d of the %d logins from member to member were tried, and work",
+                    tried.size(), online * (online - 1));
+        }
         return tried.isEmpty()
                 ? notApplicable("no other member is online")
                 : pass("all %d logins from member to member work", tried.size());

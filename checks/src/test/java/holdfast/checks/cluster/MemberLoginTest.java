@@ -145,4 +145,9 @@ final class MemberLoginTest {
         bench(new MemberLogin(), pve3(section("login pve1", "", 124)))
                 .cannotTell("the login from pve3 to pve1 timed out");
     }
+
+    @Test
+    void passSaysWhenNotEveryPairWasTried() {
+        bench(new MemberLogin(), member("pve1", Map.of("pve2", "", "pve3", ""))).passes("2 of the 6 logins");
+    }
 }

@@ -167,6 +167,7 @@ final class FencingTest {
                                 pin.formatted("pve1,pve2")
                                         + "\nresource-affinity: apart\n\taffinity negative\n\tresources vm:100,vm:200\n"))
                 .fails("vm:100 (HA rule or group)");
+        withLoad("healthy", "nfs: nas", "#nfs: old\n\nnfs: nas").passes();
         withLoad("healthy", "scsi0:", "net0: virtio=0,bridge=vmbr7\nscsi0:").fails("vm:100 (bridge vmbr7)");
         withLoad("healthy", "scsi0:", "hostpci0: mapping=gpu\nscsi0:").fails("vm:100 (mapping gpu)");
         withLoad("healthy", "scsi0:", "usb0: host=1-2\nscsi0:").fails("vm:100 (local device usb0)");
