@@ -20,7 +20,7 @@ sub storages {
     for (split /\n/, $_[0]) {
         if (/^([a-z0-9][a-z0-9_-]*):\s*([A-Za-z][A-Za-z0-9._-]*)\s*$/a) { $one = $all{$2} = { type => $1 } }
         elsif (/^\s*$/) { $one = undef }
-        elsif ($one && /^\s+([a-z-]+)(?:\s+(.*?))?\s*$/a) { $one->{$1} = $2 // 1 }
+        elsif ($one && /^\s+([a-z_-]+)(?:\s+(.*?))?\s*$/a) { $one->{$1} = $2 // 1 }
     }
     my $local = $all{local};
     $all{local} = { type => "dir", path => "/var/lib/vz", content => "backup" }

@@ -38,5 +38,9 @@ final class StorageScriptTest {
                 .showing("the storage pbs is 95 % full")
                 .notShowing("thick")
                 .notShowing("other");
+
+        node.file("/etc/pve/storage.cfg", "dir: data\n\tpath @ROOT@/etc\n\tis_mountpoint 1\n");
+        CheckBench.bench(new Redundancy(), node.read(StorageState.PROBE).silent("storage.disks", "not run"))
+                .cannotTell("may be inactive: data");
     }
 }
