@@ -153,8 +153,13 @@ final class AccountScriptsTest {
         passwd("mon:x:1000:1::/:/bin/sh\n");
         String policy = "host: { accepted_sudo_commands: [/opt/check] }";
         node.program("sudo", "cat @ROOT@/listings");
-        String listing = "Matching Defaults entries for mon on n9:\n    env_reset, env_keep+=\"%s\"\n\n"
-                + "User mon may run the following commands on n9:\n    (root) NOPASSWD: %s\n";
+        String listing = """
+                Matching Defaults entries for mon on n9:
+                    env_reset, env_keep+="%1$s"
+
+                User mon may run the following commands on n9:
+                    (root) NOPASSWD: %2$s
+                """;
 
         node.file("/listings", listing.formatted("LANG LC_* https_proxy", "/usr/bin/ceph -s, /opt/check"));
         assertThat(read(policy).privileged()).doesNotContain("mon");

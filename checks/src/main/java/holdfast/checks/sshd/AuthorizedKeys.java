@@ -301,7 +301,16 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                                     .formatted(Stream.concat(listed.stream(), kept.stream())
                                             .map("'%s'"::formatted)
                                             .collect(Collectors.joining(", "))),
-                            "then take the others out of the file");
+                            "then remove the others from "
+                                    + Clean.line(
+                                            String.join(
+                                                    ", ",
+                                                    strangers.stream()
+                                                            .map(one ->
+                                                                    one.file().path())
+                                                            .distinct()
+                                                            .toList()),
+                                            400));
         }
         Map<KeyFile, List<Stranger>> byFile = strangers.stream()
                 .collect(Collectors.groupingBy(Stranger::file, LinkedHashMap::new, Collectors.toList()));

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What is wrong, worst first, each headed by what is wrong and followed by what to do; what passes is a count. */
@@ -59,6 +61,9 @@ final class Overview {
         this.inFull = inFull;
         this.steps = new Steps(terminal, out, INDENT + Steps.bullet(terminal), typed);
     }
+
+    /** Ends the message of a cluster's result from some of its members. */
+    private static final Pattern SUBSET = Pattern.compile("\\(checked on (\\d+ of \\d+ members)\\)$");
 
     /**
      * What has one headline.
@@ -98,7 +103,7 @@ final class Overview {
             wrapped("and %d more causes of doubt: --all names them".formatted(doubts.size() - DOUBTS));
             out.println();
         }
-        collecting(run);
+        notes(run);
         silent(run);
         foreign(run);
         if (isWell(run, reasons)) {
@@ -248,22 +253,36 @@ final class Overview {
         out.println();
     }
 
-    /** Other skipped checks are not shown, but these will have a result later. */
-    private void collecting(Run run) {
+    /** Results that change neither the exit code nor the counts of failures, but are no full pass. */
+    private void notes(Run run) {
         List<String> lines = Stream.concat(
                         run.clusters().stream().flatMap(cluster -> cluster.findings().stream()),
                         run.nodes().stream().flatMap(node -> node.findings().stream()))
-                .filter(finding -> finding.status() == Finding.Status.SKIP
-                        && finding.message().startsWith(Verdict.COLLECTING))
-                .map(finding ->
-                        Clean.line(finding.check() + ": " + finding.message().replaceFirst(":.*", "")))
+                .flatMap(finding -> note(finding).stream())
                 .distinct()
                 .limit(DOUBTS)
                 .toList();
-        lines.forEach(line -> out.println("  %s %s".formatted(signs.of(Finding.Status.SKIP), line)));
+        lines.forEach(
+                line -> Text.wrap("  " + signs.of(Finding.Status.SKIP) + " ", Clean.line(line), terminal.columns())
+                        .forEach(out::println));
         if (!lines.isEmpty()) {
             out.println();
         }
+    }
+
+    private static Optional<String> note(Finding finding) {
+        if (finding.status() == Finding.Status.SKIP && finding.message().startsWith(Verdict.COLLECTING)) {
+            return Optional.of(finding.check() + ": " + finding.message().replaceFirst(":.*", ""));
+        }
+        if (finding.undetermined()) {
+            return finding.waiver()
+                    .map(waiver -> "%s: unknown, waived until %s by %s"
+                            .formatted(finding.check(), waiver.expires(), waiver.owner()));
+        }
+        Matcher subset = SUBSET.matcher(finding.message());
+        return subset.find()
+                ? Optional.of("cluster checks ran on %s; some need all members".formatted(subset.group(1)))
+                : Optional.empty();
     }
 
     private void silent(Run run) {

@@ -44,6 +44,15 @@ final class UnknownResultTest {
         assertThat(scan.code()).as(scan.err()).isZero();
         assertThat(scan.with("waived")).containsExactly("pve2 time.synchronized");
         assertThat(scan.message("pve2", "time.synchronized")).startsWith("unknown: unrecognized input");
+        assertThat(withUnrecognizedLines()
+                        .run(
+                                "scan",
+                                "--checks",
+                                "time.synchronized",
+                                "--policy",
+                                directory.resolve("policy.yml").toString())
+                        .out())
+                .contains("time.synchronized: unknown, waived until 2099-01-01 by ops");
 
         assertThat(waived(withUnrecognizedLines(), "2020-01-01").code()).isEqualTo(3);
     }
@@ -80,6 +89,8 @@ final class UnknownResultTest {
         String[] scan = {"scan", "--checks", "cluster.encryption", "--format", "json"};
         assertThat(cluster.run(scan).out()).doesNotContain("checked on");
         assertThat(cluster.only("pve1").run(scan).out()).contains("(checked on 1 of 3 members)");
+        assertThat(cluster.run("scan", "--checks", "cluster.encryption").out())
+                .contains("cluster checks ran on 1 of 3 members");
     }
 
     @Test
