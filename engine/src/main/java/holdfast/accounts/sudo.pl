@@ -65,8 +65,9 @@ sub rules {
     my $owner = $defaults =~ /(?<!!)\b(?:root|target|runas)pw\b/ ? "root" : $user;
     # A user who controls the environment of a program controls the program.
     my $kept = join " ", $header =~ /env_keep\+?=("[^"]*"|\S+)/g;
+    my %safe = map { $_ => 1 } qw(LANG LANGUAGE LINGUAS TZ TERM COLORS DISPLAY HOSTNAME SSH_AUTH_SOCK SSH_CLIENT SSH_CONNECTION);
     my $environment = $header =~ /(?<!!)\bsetenv\b|!env_reset|\brunchroot=/
-        || grep { !/^(?:LANG|LANGUAGE|LINGUAS|LC_\w*\*?|TZ|TERM|COLORS|DISPLAY|HOSTNAME|SSH_AUTH_SOCK|SSH_CLIENT|SSH_CONNECTION|\w+_proxy|\w+_PROXY)$/ } $kept =~ /[^\s",]+/g;
+        || grep { !$safe{$_} && !/^(?:LC_\w*\*?|\w+_proxy|\w+_PROXY)$/ } $kept =~ /[^\s",]+/g;
     my $now = sprintf "%04d%02d%02d%02d%02d%02dZ", (gmtime)[5] + 1900, (gmtime)[4] + 1, (gmtime)[3, 2, 1, 0];
     my @found;
     for my $line (grep { /\S/ && !/^sudo: unable to resolve host/ } split /\n/, $lines) {
