@@ -459,6 +459,7 @@ public final class RealNode {
     /** The node orders its certificates for this name from the practice network's ACME service. */
     public void configureAcme(String domain) {
         writeFile("/etc/pve/nodes/" + name + "/config", "acme: domains=" + domain + ",account=default\n");
+        sh("mkdir -p /etc/pve/priv/acme && echo {} >/etc/pve/priv/acme/default");
     }
 
     /** Whatever the node orders from its ACME service is refused. */
