@@ -128,7 +128,7 @@ route('GET', "$NODE/(qemu|lxc)", undef, sub {
 # A backup of each guest, some hours old, on the backup server alone.
 route('GET', "$NODE/storage/([^/]+)/content", undef, sub {
     my (undef, undef, undef, undef, $storage) = @_;
-    return [ map { { content => 'backup', ctime => time() - 20_000, size => 4096, vmid => $_->{vmid}, volid => "$storage:backup/$_->{vmid}" } } $storage eq 'backups' ? guests() : () ];
+    return [ map { { content => 'backup', ctime => time() - 20_000, size => 4096, subtype => $_->{type}, vmid => $_->{vmid}, volid => "$storage:backup/$_->{vmid}" } } $storage eq 'backups' ? guests() : () ];
 });
 
 sub guest_file {

@@ -291,7 +291,10 @@ class RealNodesTest {
             Invocation run = scan("ops", "-t", "sshd", "-l", "pve1");
             assertThat(run.with("unknown"))
                     .containsExactlyInAnyOrder(
-                            "pve1 sshd.max-auth-tries", "pve1 sshd.password-authentication", "pve1 sshd.root-login");
+                            "pve1 sshd.authorized-keys",
+                            "pve1 sshd.max-auth-tries",
+                            "pve1 sshd.password-authentication",
+                            "pve1 sshd.root-login");
             assertThat(run.message("pve1", "sshd.root-login"))
                     .contains("00-c-late.conf was changed", "systemctl reload ssh");
         } finally {

@@ -65,7 +65,7 @@ final class RememberedUseTest {
             cluster.node(1).file(LOG, call("ann@pve", 1) + call("ann@pve", 0));
             cluster.node(2).file(LOG, call("ann@pve", 1));
             assertThat(finding(cluster, policy, "none").toString())
-                    .contains("\"unknown\"", "for 1 day", "whether anybody used bob@pve before cannot be told");
+                    .contains("\"skip\"", "collecting data, day 1 of 6: no use of bob@pve");
             assertThat(finding(cluster, policy, store).get("status").asString()).isEqualTo("pass");
 
             Files.writeString(policy, "access: { unused_days: 4 }\n");
