@@ -2,6 +2,7 @@ package holdfast.cli.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import holdfast.check.Check;
 import holdfast.checks.Catalogue;
@@ -23,7 +24,7 @@ final class MutationTest {
     @ParameterizedTest
     @ValueSource(strings = {Replay.PVE8, Replay.PVE9})
     void noCheckPassesOnUnrecognizedInput(String name) {
-        Recording recording = Recording.named(name);
+        Recording recording = genuine(name);
         List<Check<?>> checks = Catalogue.ALL.stream()
                 .filter(check -> check.id().startsWith(System.getProperty("checks", "")))
                 .toList();
@@ -33,6 +34,7 @@ final class MutationTest {
 
     @Test
     void checkThatPassesOnNoRecordingIsMutatedInItsOwnTest(@TempDir Path directory) {
+        genuine(Replay.PVE9);
         List<String> passed = Replay.of(Replay.PVE9, directory)
                 .run("scan", "--format", "json")
                 .with("pass");
@@ -46,6 +48,13 @@ final class MutationTest {
                         .matches(
                                 file -> read(file).contains(".detectsMutations()"),
                                 "calls CheckBench.detectsMutations"));
+    }
+
+    /** The declarations describe genuine output, so a recording of the lab's stand-ins skips the test. */
+    private static Recording genuine(String name) {
+        Recording recording = Recording.named(name);
+        assumeFalse(recording.origin().startsWith("container lab"), "needs a recording of Proxmox VE");
+        return recording;
     }
 
     private static String read(Path file) {
