@@ -36,6 +36,14 @@ await() {
     return 1
 }
 
+# HA's daemons write every five seconds, but not without quorum. A scan reports an old status as a stopped daemon.
+ha_is_current() {
+    for file in /etc/pve/ha/manager_status /etc/pve/local/lrm_status; do
+        written=$(sed -n 's/.*"timestamp":\([0-9]*\).*/\1/p' "$file")
+        [ $(($(date +%s) - ${written:-0})) -le 10 ] || return 1
+    done
+}
+
 save() {
     await all_members
     await ls /etc/pve/ha/manager_status /etc/pve/local/lrm_status
@@ -88,4 +96,5 @@ restore_services() {
     if grep -q ^/etc/chrony/ "$S/changed" || ! synchronized 2>/dev/null; then systemctl restart chrony; fi
     missing units | xargs -r systemctl start
     for condition in all_members synchronized serves_certificate accepts_ssh; do await "$condition"; done
+    await ha_is_current
 }
