@@ -5,14 +5,14 @@ import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.text.Clean;
 import holdfast.text.VolatileText;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * What a check says of one node or cluster. Each case carries the sentence that the operator reads. A text may hold
- * what {@link VolatileText#of} made; the accessors give it as a person reads it, {@link #comparisonText} without its numbers.
+ * what {@link VolatileText#of} made; the accessors give it as a person reads it.
  */
 public sealed interface Verdict {
 
@@ -21,19 +21,11 @@ public sealed interface Verdict {
 
     String because();
 
-    /** All that the verdict says, without its measurements: two verdicts of the same likeness tell no change. */
-    String comparisonText();
-
     /** The node does what the policy wants. */
     record Pass(String because) implements Verdict {
         @Override
         public String because() {
             return VolatileText.shown(because);
-        }
-
-        @Override
-        public String comparisonText() {
-            return VolatileText.comparisonText(because);
         }
 
         /** The same, and more behind it. */
@@ -52,7 +44,7 @@ public sealed interface Verdict {
      * @param severity where it differs from the check's own
      * @param advice what a person can do where there is no remedy, in order; may be empty
      * @param remedy what a fix would do about it; empty where no fix exists
-     * @param whole all that it is about, where the sentence and the evidence leave some out; compared, and not shown
+     * @param identity the {@code key=value} entries from {@link #comparedOn}, sorted
      */
     record Fail(
             String because,
@@ -62,12 +54,12 @@ public sealed interface Verdict {
             Optional<Severity> severity,
             List<String> advice,
             Optional<Remedy> remedy,
-            List<String> whole)
+            List<String> identity)
             implements Verdict {
         public Fail {
             evidence = List.copyOf(evidence);
             advice = List.copyOf(advice);
-            whole = List.copyOf(whole);
+            identity = identity.stream().distinct().sorted().toList();
         }
 
         @Override
@@ -90,29 +82,32 @@ public sealed interface Verdict {
             return evidence.stream().map(VolatileText::shown).toList();
         }
 
-        @Override
-        public String comparisonText() {
-            return Stream.of(Stream.of(because, expected, actual), evidence.stream(), whole.stream())
-                    .flatMap(parts -> parts)
-                    .map(VolatileText::comparisonText)
-                    .collect(Collectors.joining("\n"));
-        }
-
         public Fail expected(String wanted) {
-            return new Fail(because, wanted, actual, evidence, severity, advice, remedy, whole);
+            return new Fail(because, wanted, actual, evidence, severity, advice, remedy, identity);
         }
 
         public Fail actual(String found) {
-            return new Fail(because, expected, found, evidence, severity, advice, remedy, whole);
+            return new Fail(because, expected, found, evidence, severity, advice, remedy, identity);
         }
 
         public Fail evidence(List<String> lines) {
-            return new Fail(because, expected, actual, lines, severity, advice, remedy, whole);
+            return new Fail(because, expected, actual, lines, severity, advice, remedy, identity);
         }
 
-        /** The same, and what it is compared by beside what it says: everything that a shortened list leaves out. */
-        public Fail comparedOn(List<String> everything) {
-            return new Fail(because, expected, actual, evidence, severity, advice, remedy, everything);
+        /**
+         * Adds to what identifies this failure across runs: a later run reports drift if the keys or values differ.
+         * They must not depend on wording, line numbers or measurements. Their order does not matter.
+         *
+         * @param key the kind of fault, in kebab case
+         * @param values names, ids or settings that have this fault; a collection counts as its elements
+         */
+        public Fail comparedOn(String key, Object... values) {
+            Stream<String> entries = Stream.of(values)
+                    .flatMap(value -> value instanceof Collection<?> all ? all.stream() : Stream.of(value))
+                    .map(value -> key + "=" + value);
+            List<String> all = Stream.concat(identity.stream(), values.length == 0 ? Stream.of(key) : entries)
+                    .toList();
+            return new Fail(because, expected, actual, evidence, severity, advice, remedy, all);
         }
 
         /** The same with more lines of evidence behind those it has. */
@@ -121,11 +116,11 @@ public sealed interface Verdict {
         }
 
         public Fail severity(Severity other) {
-            return new Fail(because, expected, actual, evidence, Optional.of(other), advice, remedy, whole);
+            return new Fail(because, expected, actual, evidence, Optional.of(other), advice, remedy, identity);
         }
 
         public Fail remedy(Remedy fix) {
-            return new Fail(because, expected, actual, evidence, severity, advice, Optional.of(fix), whole);
+            return new Fail(because, expected, actual, evidence, severity, advice, Optional.of(fix), identity);
         }
 
         /** The files of the remedy that are rendered from templates: what a scan shows of it. */
@@ -141,7 +136,7 @@ public sealed interface Verdict {
 
         /** What a person can do where there is no remedy. */
         public Fail advice(String... steps) {
-            return new Fail(because, expected, actual, evidence, severity, List.of(steps), remedy, whole);
+            return new Fail(because, expected, actual, evidence, severity, List.of(steps), remedy, identity);
         }
     }
 
@@ -150,11 +145,6 @@ public sealed interface Verdict {
         @Override
         public String because() {
             return VolatileText.shown(because);
-        }
-
-        @Override
-        public String comparisonText() {
-            return VolatileText.comparisonText(because);
         }
     }
 
@@ -175,11 +165,6 @@ public sealed interface Verdict {
         @Override
         public String because() {
             return VolatileText.shown(because);
-        }
-
-        @Override
-        public String comparisonText() {
-            return VolatileText.comparisonText(because);
         }
 
         public Unknown evidence(List<String> lines) {

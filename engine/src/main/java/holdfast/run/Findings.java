@@ -8,6 +8,7 @@ import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.policy.Waiver;
 import holdfast.result.Finding;
+import holdfast.result.Fingerprint;
 import holdfast.template.Templates;
 import holdfast.text.Clean;
 import java.time.Clock;
@@ -95,7 +96,7 @@ final class Findings {
                 isForFix ? fail.remedy() : Optional.empty(),
                 waiver,
                 status == Finding.Status.FAIL && fail.remedy().orElse(null) instanceof Remedy.Steps,
-                Finding.fingerprint(status, severity, fail.comparisonText()));
+                Fingerprint.of(status, severity, fail.identity()));
     }
 
     private List<String> evidence(List<String> lines) {
@@ -125,7 +126,7 @@ final class Findings {
                 Optional.empty(),
                 waiver,
                 false,
-                Finding.fingerprint(status, info.severity(), said.verdict().comparisonText()));
+                Fingerprint.of(status, info.severity(), List.of()));
     }
 
     private Finding plain(Said said, Finding.Status status) {

@@ -98,6 +98,9 @@ public final class CheckBench {
         if (verdict instanceof Verdict.Fail failed) {
             assertThat(failed.expected()).as("what is expected").isNotBlank();
             assertThat(failed.actual()).as("what is there instead").isNotBlank();
+            assertThat(failed.identity())
+                    .as("keys for the fingerprint (comparedOn)")
+                    .isNotEmpty();
             assertThat(failed.advice()).as("what mends it").isNotEmpty();
             failed.remedy().ifPresent(CheckBench::isWellFormed);
             failed.snippets()
@@ -123,8 +126,20 @@ public final class CheckBench {
 
     /** A run that reads this later finds no change. */
     public CheckBench isTheSameAfter(FakeSource... later) {
-        assertThat(verdict(List.of(later)).comparisonText()).isEqualTo(judged().comparisonText());
+        assertThat(identity(verdict(List.of(later)))).isEqualTo(identity(judged()));
         return this;
+    }
+
+    /** A run that reads this later reports drift. */
+    public CheckBench differsAfter(FakeSource... later) {
+        assertThat(identity(verdict(List.of(later)))).isNotEqualTo(identity(judged()));
+        return this;
+    }
+
+    private static List<Object> identity(Verdict verdict) {
+        return verdict instanceof Verdict.Fail fail
+                ? List.of(fail.severity(), fail.identity())
+                : List.of(verdict.getClass());
     }
 
     /** The failure shows this among what was read. */

@@ -521,9 +521,11 @@ final class Access {
                 .actual(names)
                 .evidence(shown(violations.stream().map(Violation::evidence).toList()))
                 .advice(advice.toArray(String[]::new))
-                .comparedOn(violations.stream()
-                        .flatMap(violation -> Stream.of(violation.name(), violation.evidence()))
-                        .toList());
+                .comparedOn(
+                        "violation",
+                        violations.stream()
+                                .flatMap(violation -> Stream.of(violation.name(), violation.evidence()))
+                                .toList());
         return violations.stream().allMatch(violation -> violation.severity().isPresent())
                 ? fail.severity(violations.stream()
                         .flatMap(violation -> violation.severity().stream())

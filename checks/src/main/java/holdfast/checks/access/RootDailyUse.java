@@ -66,7 +66,7 @@ public final class RootDailyUse implements AccessCheck {
                             .map(day -> VolatileText.of(
                                     "%s: root@pam from %s", day.getKey(), names(List.copyOf(day.getValue()))))
                             .toList())
-                    .comparedOn(List.copyOf(addresses))
+                    .comparedOn("address", addresses)
                     .advice(
                             "give each administrator a user of his own, named in the policy's access.administrators: pveum user add NAME@pve && pveum acl modify / --users NAME@pve --roles Administrator",
                             "keep root@pam for emergencies, with a password that lies in a safe place");

@@ -188,6 +188,6 @@ final class PasswordAuthenticationTest {
         Verdict verdict = Judge.node(
                 new PasswordAuthentication(), node.source(), Policies.builtIn().base());
         assertThat(verdict).isInstanceOf(Verdict.Fail.class);
-        return verdict.comparisonText();
+        return ((Verdict.Fail) verdict).identity().toString();
     }
 }

@@ -1,0 +1,63 @@
+package holdfast.result;
+
+import holdfast.check.Severity;
+import holdfast.text.Digests;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Identifies a finding across runs, independently of its wording and measurements.
+ *
+ * <p>A fingerprint has 32 hexadecimal digits: seven for the version, one for the severity, and 24 for a digest of the
+ * status and the finding's keys and values. Version 1 was a plain digest of the wording.
+ */
+public final class Fingerprint {
+
+    /** Increase this when a check changes its keys or the format of their values. It stays below 256. */
+    private static final int VERSION = 2;
+
+    private static final String PADDING = "00000";
+    private static final int SEVERITY_DIGIT = 7;
+
+    private Fingerprint() {}
+
+    /** The fingerprint of a result with these {@code key=value} entries. Their order and duplicates do not matter. */
+    public static String of(Finding.Status status, Severity severity, Collection<String> identity) {
+        String entries = identity.stream()
+                .distinct()
+                .sorted()
+                .map(entry -> entry.length() + ":" + entry)
+                .collect(Collectors.joining());
+        return "%s%02x%x%s"
+                .formatted(
+                        PADDING,
+                        VERSION,
+                        severity.ordinal(),
+                        Digests.sha256(status.label() + "\n" + entries).substring(0, 24));
+    }
+
+    /** Whether both fingerprints have the same version. If not, only status and severity can be compared. */
+    public static boolean areComparable(String one, String other) {
+        return version(one).equals(version(other));
+    }
+
+    /** The severity of the finding; empty for version 1, which does not contain it. */
+    public static Optional<Severity> severity(String fingerprint) {
+        return isVersioned(fingerprint)
+                ? Arrays.stream(Severity.values())
+                        .filter(severity ->
+                                Character.forDigit(severity.ordinal(), 16) == fingerprint.charAt(SEVERITY_DIGIT))
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    private static String version(String fingerprint) {
+        return isVersioned(fingerprint) ? fingerprint.substring(PADDING.length(), SEVERITY_DIGIT) : "01";
+    }
+
+    private static boolean isVersioned(String fingerprint) {
+        return fingerprint.length() == 32 && fingerprint.startsWith(PADDING);
+    }
+}
