@@ -1,6 +1,6 @@
 # Written by holdfast for the check backup.cluster-config.
 [Unit]
-Description=Copy of this node's configuration, to ${target}
+Description=Back up the node configuration to ${target}
 Wants=network-online.target
 After=network-online.target pve-cluster.service
 
@@ -12,7 +12,7 @@ RuntimeDirectory=holdfast-backup
 RuntimeDirectoryMode=0700
 StateDirectory=holdfast-backup
 StateDirectoryMode=0700
-# A storage that hangs for good is given up.
+# Abort if the target storage does not respond.
 TimeoutStartSec=30min
 TimeoutStopSec=30s
 Nice=10

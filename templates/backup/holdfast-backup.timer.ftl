@@ -1,13 +1,13 @@
 # Written by holdfast for the check backup.cluster-config.
 [Unit]
-Description=Copy of this node's configuration, once a day
+Description=Daily backup of the node configuration
 
 [Timer]
 OnCalendar=*-*-* 04:00
-# Each node has a delay of its own, and keeps it.
+# Each node gets a fixed random delay.
 RandomizedDelaySec=1h
 FixedRandomDelay=yes
-# What was missed while the node was off is made up for once.
+# Run once at boot if a backup was missed.
 Persistent=yes
 
 [Install]

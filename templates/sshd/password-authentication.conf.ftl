@@ -2,7 +2,7 @@
 PasswordAuthentication no
 KbdInteractiveAuthentication no
 <#if overrulesLaterBlocks>
-# sshd keeps the first value among the Match blocks too: blocks of later files do not open this again.
+# sshd uses the first matching block, so Match blocks in later files cannot override this one.
 Match all
     PasswordAuthentication no
     KbdInteractiveAuthentication no

@@ -1,13 +1,14 @@
-<#-- sshd keeps the first value it reads: this file's name sorts before all other drop-ins. -->
+<#-- sshd uses the first value that it reads, so this file is named to sort before other drop-ins. -->
 # Written by holdfast for the check sshd.root-login.
 PermitRootLogin ${rootLogin}
 <#if peers?has_content>
-# Proxmox VE needs root between members: migration, replication and shells. A Match block ends with its file.
+# Proxmox VE requires root logins between cluster members for migration, replication and shells.
+# This Match block applies only to the end of this file.
 Match Address <#list peers as peer>${peer}<#sep>,</#list>
     PermitRootLogin ${rootLoginFromPeers}
 </#if>
 <#if overrulesLaterBlocks>
-# sshd keeps the first value among the Match blocks too: blocks of later files do not open this again.
+# sshd uses the first matching block, so Match blocks in later files cannot override this one.
 Match all
     PermitRootLogin ${rootLogin}
 </#if>

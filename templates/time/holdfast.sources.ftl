@@ -1,4 +1,4 @@
-<#-- chronyd reads this directory when it starts and at "chronyc reload sources"; the node's other sources stay. -->
+<#-- chronyd reads this directory at startup and on "chronyc reload sources". Other sources remain in use. -->
 # Written by holdfast for the check time.synchronized.
 <#list servers as server>
 server ${server} iburst
