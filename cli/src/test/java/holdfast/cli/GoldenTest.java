@@ -11,6 +11,7 @@ import holdfast.node.Phase;
 import holdfast.policy.Waiver;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
+import holdfast.result.Fingerprint;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import java.io.ByteArrayOutputStream;
@@ -115,7 +116,7 @@ public final class GoldenTest {
                                 new Waiver(check, List.of("*"), "until the move", "ops", LocalDate.parse("2027-01-31")))
                         : Optional.empty(),
                 false,
-                Finding.fingerprint(status, severity, message));
+                Fingerprint.of(status, severity, List.of(message)));
     }
 
     static NodeResult node(String name, Finding... findings) {

@@ -4,6 +4,7 @@ import holdfast.check.Severity;
 import holdfast.proxmox.NodeFacts;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
+import holdfast.result.Fingerprint;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.text.Clean;
@@ -77,6 +78,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
         private final boolean sameHosts;
         private final List<Difference> found = new ArrayList<>();
         private final List<String> apart = new ArrayList<>();
+        private boolean acrossVersions;
 
         Comparer(Run before, Run after) {
             this.before = before;
@@ -278,7 +280,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
         }
 
         /** @param told whether the node could be read before: that it answers again is told once, not for each check */
-        private static Optional<Difference.Kind> kind(Finding former, Finding finding, boolean told) {
+        private Optional<Difference.Kind> kind(Finding former, Finding finding, boolean told) {
             return switch (finding.status()) {
                 case FAIL ->
                     former.status() != Finding.Status.FAIL
@@ -302,10 +304,13 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
             };
         }
 
-        private static Optional<Difference.Kind> changed(Finding former, Finding finding) {
-            return former.fingerprint().equals(finding.fingerprint())
-                    ? Optional.empty()
-                    : Optional.of(Difference.Kind.CHANGED);
+        private Optional<Difference.Kind> changed(Finding former, Finding finding) {
+            boolean comparable = Fingerprint.areComparable(former.fingerprint(), finding.fingerprint());
+            acrossVersions |= !comparable;
+            boolean same = comparable
+                    ? former.fingerprint().equals(finding.fingerprint())
+                    : former.severity() == finding.severity();
+            return same ? Optional.empty() : Optional.of(Difference.Kind.CHANGED);
         }
 
         private static String message(Difference.Kind kind, Finding former, Finding finding) {
@@ -416,8 +421,13 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                 remarks.add("this run did not ask " + names(left));
             }
             if (!Objects.equals(before.context().version(), after.context().version())) {
-                remarks.add("the earlier run was made by holdfast %s, this one by %s: a check may say it in other words"
+                remarks.add("the earlier run was made by holdfast %s, this one by %s"
                         .formatted(before.context().version(), after.context().version()));
+            }
+            if (acrossVersions) {
+                remarks.add(
+                        "the runs use different fingerprint versions, so only the status and severity of findings were compared;"
+                                + " compare with a newer run to see changes within a finding");
             }
             return remarks;
         }

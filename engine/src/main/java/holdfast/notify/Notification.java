@@ -2,6 +2,7 @@ package holdfast.notify;
 
 import holdfast.check.Severity;
 import holdfast.result.Finding;
+import holdfast.result.Fingerprint;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.result.WaiverReview;
@@ -16,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * What one way has not been told yet, and what it has been told once this is sent. It compares with what was told, not
@@ -119,9 +121,16 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
      * @param told what was told before; empty when nothing ever was
      * @param baseline the run to begin with where nothing ever was told; without one only what is wrong by itself is
      *     news: critical failures and expired waivers
+     * @param previous loads the scan before this one; called only for states that an older version stored
      * @param wanted the topics
      */
-    public static Notification of(Run run, Map<String, String> told, Optional<Run> baseline, Set<Topic> wanted) {
+    public static Notification of(
+            Run run,
+            Map<String, String> told,
+            Optional<Run> baseline,
+            Supplier<Optional<Run>> previous,
+            Set<Topic> wanted) {
+        FormerSeverities severities = new FormerSeverities(baseline, previous);
         List<Condition> now = Condition.of(run);
         boolean first = told.isEmpty() || told.keySet().stream().allMatch(Notification::isOfRun);
         Map<String, String> before = new LinkedHashMap<>();
@@ -135,7 +144,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         for (Condition condition : now) {
             after.put(condition.key(), condition.state());
             String former = before.get(condition.key());
-            if (!condition.state().equals(former)) {
+            if (former == null || hasChanged(condition, former, severities)) {
                 add(events, began(condition, former == null ? Change.BEGAN : Change.CHANGED, compares), wanted);
             }
         }
@@ -152,6 +161,15 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             }
         });
         return new Notification(sorted(events), after);
+    }
+
+    /** Across fingerprint versions, a failure has changed only if its severity is known to differ. */
+    private static boolean hasChanged(Condition condition, String former, FormerSeverities severities) {
+        if (condition.kind() != Condition.Kind.FAILING || Fingerprint.areComparable(former, condition.state())) {
+            return !condition.state().equals(former);
+        }
+        Optional<Severity> severity = severities.of(former);
+        return severity.isPresent() && !severity.equals(condition.severity());
     }
 
     /** What is news when the run itself went wrong. */

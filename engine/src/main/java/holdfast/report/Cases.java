@@ -69,7 +69,7 @@ record Cases(List<OfCheck> checks, IdentityHashMap<Finding, Integer> numbers) {
     /** A node by its name in the inventory, or a cluster by its name. */
     record Place(String name, boolean cluster) {}
 
-    private record Likeness(Finding.Status status, Severity severity, String fingerprint, Optional<Waiver> waiver) {}
+    private record Likeness(Finding.Status status, Severity severity, String key, Optional<Waiver> waiver) {}
 
     private record Letter(
             String message,
@@ -142,7 +142,7 @@ record Cases(List<OfCheck> checks, IdentityHashMap<Finding, Integer> numbers) {
     private static void put(Map<String, Map<Likeness, Map<Letter, List<Found>>>> sorted, Finding finding, Place place) {
         sorted.computeIfAbsent(finding.check(), unused -> new LinkedHashMap<>())
                 .computeIfAbsent(
-                        new Likeness(finding.status(), finding.severity(), finding.fingerprint(), finding.waiver()),
+                        new Likeness(finding.status(), finding.severity(), finding.groupingKey(), finding.waiver()),
                         unused -> new LinkedHashMap<>())
                 .computeIfAbsent(
                         new Letter(

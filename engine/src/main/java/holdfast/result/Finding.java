@@ -3,10 +3,10 @@ package holdfast.result;
 import holdfast.change.Remedy;
 import holdfast.check.Severity;
 import holdfast.policy.Waiver;
-import holdfast.text.Digests;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -25,8 +25,7 @@ import java.util.stream.Stream;
  * @param remedy what a fix would do about it; kept where one is planned
  * @param waiver who accepted the failure: still valid when waived, expired when it fails all the same
  * @param fixable whether {@code holdfast fix} can mend it
- * @param fingerprint a digest of the status and all that was said but for its measurements: what says the same has
- *     the same one in every run; see {@link #fingerprint(Status, Severity, String)}
+ * @param fingerprint identifies the result across runs; see {@link Fingerprint}
  */
 public record Finding(
         String check,
@@ -44,20 +43,21 @@ public record Finding(
         boolean fixable,
         String fingerprint) {
 
+    private static final Pattern MEASUREMENT = Pattern.compile(" \\(as of [^)]*\\)|[-+]?\\b\\d[\\d.]*");
+
     public Finding {
         evidence = List.copyOf(evidence);
         advice = List.copyOf(advice);
     }
 
     /**
-     * The fingerprint of a verdict, 32 hexadecimal digits: half of a SHA-256, enough to tell apart what one check can
-     * say of one node.
-     *
-     * @param likeness all that was said, without its measurements
+     * A key for grouping the findings of one check within a run. The fingerprint of a result other than a failure has
+     * no values, so its message is added, without numbers and without the time of cached output.
      */
-    public static String fingerprint(Status status, Severity severity, String likeness) {
-        return Digests.sha256(status.label() + "\n" + severity.label() + "\n" + likeness)
-                .substring(0, 32);
+    public String groupingKey() {
+        return failing() && !undetermined()
+                ? fingerprint
+                : fingerprint + MEASUREMENT.matcher(message).replaceAll("");
     }
 
     /** The same with another remedy. */

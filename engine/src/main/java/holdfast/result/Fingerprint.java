@@ -4,6 +4,7 @@ import holdfast.check.Severity;
 import holdfast.text.Digests;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -36,6 +37,23 @@ public final class Fingerprint {
                         VERSION,
                         severity.ordinal(),
                         Digests.sha256(status.label() + "\n" + entries).substring(0, 24));
+    }
+
+    /** The fingerprint of one finding that is merged from several. It is in version 1 if one of the parts is. */
+    static String ofParts(Finding.Status status, Severity severity, List<String> parts) {
+        return parts.stream().allMatch(Fingerprint::isCurrent)
+                ? of(status, severity, parts)
+                : ofWording(status, severity, parts.stream().sorted().collect(Collectors.joining(" ")));
+    }
+
+    /** A fingerprint in version 1, for findings from older reports. */
+    public static String ofWording(Finding.Status status, Severity severity, String text) {
+        return Digests.sha256(status.label() + "\n" + severity.label() + "\n" + text)
+                .substring(0, 32);
+    }
+
+    private static boolean isCurrent(String fingerprint) {
+        return version(fingerprint).equals("%02x".formatted(VERSION));
     }
 
     /** Whether both fingerprints have the same version. If not, only status and severity can be compared. */

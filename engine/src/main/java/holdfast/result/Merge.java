@@ -301,11 +301,11 @@ public record Merge(Run run, List<String> split) {
                 Optional.empty(),
                 Optional.empty(),
                 false,
-                Finding.fingerprint(Finding.Status.UNKNOWN, severity, "shards"));
+                Fingerprint.of(Finding.Status.UNKNOWN, severity, List.of()));
     }
 
     private static boolean areSame(List<Finding> told) {
-        return told.stream().map(Finding::fingerprint).distinct().count() == 1;
+        return told.stream().map(Finding::groupingKey).distinct().count() == 1;
     }
 
     /** The worst failure, with what the others say. */
@@ -330,13 +330,10 @@ public record Merge(Run run, List<String> split) {
                         Optional.empty(),
                         worst.waiver(),
                         worst.fixable(),
-                        Finding.fingerprint(
+                        Fingerprint.ofParts(
                                 worst.status(),
                                 worst.severity(),
-                                failing.stream()
-                                        .map(Finding::fingerprint)
-                                        .sorted()
-                                        .collect(Collectors.joining(" "))));
+                                failing.stream().map(Finding::fingerprint).toList()));
     }
 
     private static List<String> some(List<Finding> findings, Function<Finding, List<String>> of) {

@@ -13,6 +13,7 @@ import holdfast.result.Finding;
 import holdfast.result.Finding.Status;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
+import holdfast.run.Runs;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,23 @@ class DriftTest {
 
     private static List<Difference.Kind> kinds(Drift drift) {
         return drift.differences().stream().map(Difference::kind).toList();
+    }
+
+    private static Finding older(Severity severity, Status status) {
+        return Runs.inVersion1(finding("sshd.root-login", severity, status, "in older words"));
+    }
+
+    @Test
+    void comparesOnlyStatusAndSeverityAcrossFingerprintVersions() {
+        NodeResult now = node("pve1", one(Status.FAIL));
+        Drift unchanged = between(node("pve1", older(Severity.HIGH, Status.FAIL)), now);
+        assertThat(unchanged.differences()).isEmpty();
+        assertThat(unchanged.remarks()).singleElement().asString().contains("only the status and severity");
+        assertThat(kinds(between(node("pve1", older(Severity.LOW, Status.FAIL)), now)))
+                .containsExactly(Difference.Kind.CHANGED);
+        assertThat(kinds(between(node("pve1", older(Severity.HIGH, Status.PASS)), now)))
+                .containsExactly(Difference.Kind.FAILING);
+        assertThat(between(now, now).remarks()).isEmpty();
     }
 
     /** Every way from one status to another has a name, or is no difference. */

@@ -6,6 +6,7 @@ import static holdfast.run.Runs.node;
 import static holdfast.run.Runs.run;
 import static holdfast.run.Runs.silent;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import holdfast.check.Severity;
 import holdfast.result.Finding;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class NotificationTest {
@@ -45,11 +47,11 @@ class NotificationTest {
     }
 
     private static Notification first(Run run) {
-        return Notification.of(run, Map.of(), Optional.empty(), ALL);
+        return Notification.of(run, Map.of(), Optional.empty(), Optional::empty, ALL);
     }
 
     private static Notification next(Run run, Notification before) {
-        return Notification.of(run, before.conditions(), Optional.empty(), ALL);
+        return Notification.of(run, before.conditions(), Optional.empty(), Optional::empty, ALL);
     }
 
     /** Who sets up a fleet with a hundred findings is not told of each of them; of critical ones he is. */
@@ -64,8 +66,35 @@ class NotificationTest {
     void theFirstRunIsComparedWithABaselineWhereThereIsOne() {
         Run approved = day(0, node("pve1", root(Status.FAIL), time(Status.PASS)));
         Notification telling = Notification.of(
-                day(1, node("pve1", root(Status.FAIL), time(Status.FAIL))), Map.of(), Optional.of(approved), ALL);
+                day(1, node("pve1", root(Status.FAIL), time(Status.FAIL))),
+                Map.of(),
+                Optional.of(approved),
+                Optional::empty,
+                ALL);
         assertThat(words(telling)).containsExactly("pve1 newly failing time.skew");
+    }
+
+    @Test
+    void notifiesOnlyOfStatusAndSeverityAcrossFingerprintVersions() {
+        Run older = day(0, node("pve1", Runs.inVersion1(time(Status.FAIL)), Runs.inVersion1(root(Status.PASS))));
+        Function<Run, Notification> upgrade =
+                run -> Notification.of(run, first(older).conditions(), Optional.empty(), () -> Optional.of(older), ALL);
+        Notification unchanged = upgrade.apply(day(1, node("pve1", time(Status.FAIL), root(Status.PASS))));
+        assertThat(unchanged.events()).isEmpty();
+
+        Finding severe = finding("time.skew", Severity.HIGH, Status.FAIL, "the clocks are apart");
+        assertThat(upgrade.apply(day(1, node("pve1", severe, root(Status.FAIL))))
+                        .events())
+                .extracting(Notification.Event::check, Notification.Event::change)
+                .containsExactly(
+                        tuple("sshd.root-login", Notification.Change.BEGAN),
+                        tuple("time.skew", Notification.Change.CHANGED));
+
+        Finding different = finding("time.skew", Severity.MEDIUM, Status.FAIL, "another fault");
+        assertThat(next(day(2, node("pve1", different, root(Status.PASS))), unchanged)
+                        .events())
+                .as("the stored state has the current version after one run")
+                .hasSize(1);
     }
 
     @Test
@@ -147,9 +176,11 @@ class NotificationTest {
     void onlyTheTopicsThatAreWantedAreTold() {
         Notification zero = first(day(0, node("pve1", root(Status.PASS), time(Status.PASS))));
         Run worse = day(1, node("pve1", root(Status.FAIL), time(Status.FAIL)));
-        assertThat(words(Notification.of(worse, zero.conditions(), Optional.empty(), EnumSet.of(Topic.CRITICAL))))
+        assertThat(words(Notification.of(
+                        worse, zero.conditions(), Optional.empty(), Optional::empty, EnumSet.of(Topic.CRITICAL))))
                 .containsExactly("pve1 newly failing sshd.root-login");
-        assertThat(words(Notification.of(worse, zero.conditions(), Optional.empty(), EnumSet.of(Topic.FAILURE))))
+        assertThat(words(Notification.of(
+                        worse, zero.conditions(), Optional.empty(), Optional::empty, EnumSet.of(Topic.FAILURE))))
                 .isEmpty();
     }
 
@@ -215,12 +246,14 @@ class NotificationTest {
         Notification zero = first(day(0, node("pve1", root(Status.PASS), time(Status.PASS))));
         Run worse = day(1, node("pve1", root(Status.FAIL), time(Status.PASS)));
         Notification lost = next(worse, zero);
-        Notification again = Notification.of(worse, lost.withoutEvents(zero.conditions()), Optional.empty(), ALL);
+        Notification again =
+                Notification.of(worse, lost.withoutEvents(zero.conditions()), Optional.empty(), Optional::empty, ALL);
         assertThat(words(again)).containsExactly("pve1 newly failing sshd.root-login");
         // Also where it was the first of all: what began in between is not swallowed with it.
         Notification firstLost = first(worse);
         Run more = day(2, node("pve1", root(Status.FAIL), time(Status.FAIL)));
-        assertThat(words(Notification.of(more, firstLost.withoutEvents(Map.of()), Optional.empty(), ALL)))
+        assertThat(words(Notification.of(
+                        more, firstLost.withoutEvents(Map.of()), Optional.empty(), Optional::empty, ALL)))
                 .containsExactly("pve1 newly failing sshd.root-login", "pve1 newly failing time.skew");
     }
 }

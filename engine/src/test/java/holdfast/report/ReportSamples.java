@@ -8,6 +8,7 @@ import holdfast.proxmox.NodeFacts;
 import holdfast.result.ClusterResult;
 import holdfast.result.Counts;
 import holdfast.result.Finding;
+import holdfast.result.Fingerprint;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.result.TrendPoint;
@@ -178,7 +179,7 @@ public final class ReportSamples {
                 Optional.empty(),
                 waiver,
                 fixable,
-                Finding.fingerprint(status, page.severity(), message));
+                Fingerprint.of(status, page.severity(), List.of(message)));
     }
 
     private static Finding finding(String check, Finding.Status status, String message) {

@@ -30,7 +30,7 @@ final class MergeTest {
                 Optional.empty(),
                 Optional.empty(),
                 false,
-                Finding.fingerprint(status, Severity.HIGH, message));
+                Fingerprint.of(status, Severity.HIGH, List.of(message)));
     }
 
     private static Run part(int number, int count, int hosts, String policy, List<String> nodes, Finding... told) {

@@ -5,6 +5,7 @@ import holdfast.node.Phase;
 import holdfast.policy.Waiver;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
+import holdfast.result.Fingerprint;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import java.time.Duration;
@@ -40,7 +41,26 @@ public final class Runs {
                 Optional.empty(),
                 status == Finding.Status.WAIVED ? Optional.of(waiver(check, "2027-01-31")) : Optional.empty(),
                 false,
-                Finding.fingerprint(status, severity, message));
+                Fingerprint.of(status, severity, List.of(message)));
+    }
+
+    /** The finding as an older release stored it, with a fingerprint of its wording. */
+    public static Finding inVersion1(Finding finding) {
+        return new Finding(
+                finding.check(),
+                finding.title(),
+                finding.severity(),
+                finding.status(),
+                finding.message(),
+                finding.expected(),
+                finding.actual(),
+                finding.evidence(),
+                finding.advice(),
+                finding.snippet(),
+                finding.remedy(),
+                finding.waiver(),
+                finding.fixable(),
+                Fingerprint.ofWording(finding.status(), finding.severity(), finding.message()));
     }
 
     /** A failure whose waiver has expired. */

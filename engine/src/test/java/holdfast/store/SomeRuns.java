@@ -8,6 +8,7 @@ import holdfast.proxmox.NodeFacts;
 import holdfast.result.AppliedChange;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
+import holdfast.result.Fingerprint;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.result.WaiverReview;
@@ -155,7 +156,7 @@ final class SomeRuns {
                 Optional.empty(),
                 Optional.empty(),
                 false,
-                Finding.fingerprint(Finding.Status.PASS, Severity.MEDIUM, check + " the clock is off by …"));
+                Fingerprint.of(Finding.Status.PASS, Severity.MEDIUM, List.of(check + " the clock is off by …")));
     }
 
     private static Finding steady(String check, int node, boolean fails) {
@@ -190,7 +191,7 @@ final class SomeRuns {
                 Optional.empty(),
                 Optional.empty(),
                 fails,
-                Finding.fingerprint(status, Severity.HIGH, message));
+                Fingerprint.of(status, Severity.HIGH, List.of(message)));
     }
 
     private static Finding unknown(String check) {
@@ -208,7 +209,7 @@ final class SomeRuns {
                 Optional.empty(),
                 Optional.empty(),
                 false,
-                Finding.fingerprint(Finding.Status.UNKNOWN, Severity.HIGH, check));
+                Fingerprint.of(Finding.Status.UNKNOWN, Severity.HIGH, List.of(check)));
     }
 
     /** Something of everything that a run can hold; hostile text included. */
@@ -292,7 +293,7 @@ final class SomeRuns {
                 Optional.empty(),
                 Optional.of(WAIVER),
                 false,
-                Finding.fingerprint(status, Severity.LOW, "odd"));
+                Fingerprint.of(status, Severity.LOW, List.of("odd")));
     }
 
     private static <T> T one(T[] all, RandomGenerator chance) {

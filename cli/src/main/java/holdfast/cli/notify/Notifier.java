@@ -4,6 +4,7 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.RunLookup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.notify.Channel;
 import holdfast.notify.Notice;
@@ -52,7 +53,16 @@ public final class Notifier {
                 archive,
                 run.context().series(),
                 Optional.of(run),
-                told -> Notification.of(run, told, baseline, topics));
+                told -> Notification.of(run, told, baseline, () -> previous(archive, run), topics));
+    }
+
+    /** An unreadable earlier run must not prevent a notification. */
+    private static Optional<Run> previous(Archive archive, Run run) {
+        try {
+            return archive.runs().before(run).map(RunLookup.Former::run);
+        } catch (UsageError e) {
+            return Optional.empty();
+        }
     }
 
     /** Tells that a run went wrong before it began; what goes wrong with that is told, and nothing more. */

@@ -14,6 +14,7 @@ import holdfast.journal.JournalEnd;
 import holdfast.journal.JournalException;
 import holdfast.journal.Runs;
 import holdfast.result.Finding;
+import holdfast.result.Fingerprint;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.store.Store;
@@ -64,7 +65,7 @@ final class HistoryStoreTest {
                     Optional.empty(),
                     Optional.empty(),
                     false,
-                    Finding.fingerprint(status, Severity.HIGH, "message")));
+                    Fingerprint.of(status, Severity.HIGH, List.of("message"))));
         }
         Instant at = START.plusSeconds(86_400L * (day - 1));
         return new Run(

@@ -8,6 +8,7 @@ import holdfast.proxmox.NodeFacts;
 import holdfast.result.AppliedChange;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
+import holdfast.result.Fingerprint;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.result.Shard;
@@ -301,10 +302,10 @@ public final class JsonReader {
                 Optional.empty(),
                 finding.optional("waiver").map(JsonReader::waiver),
                 finding.at("fixable").bool(),
-                // A report from before there were fingerprints: its measurements count as changes.
+                // A report from before there were fingerprints: it gets one in version 1.
                 finding.optional("fingerprint")
                         .map(Value::text)
-                        .orElseGet(() -> Finding.fingerprint(
+                        .orElseGet(() -> Fingerprint.ofWording(
                                 status,
                                 severity,
                                 String.join("\n", List.of(message, expected, actual)) + "\n"
