@@ -11,7 +11,6 @@ import holdfast.access.UserConfig.Role;
 import holdfast.access.UserConfig.Token;
 import holdfast.access.UserConfig.User;
 import java.time.LocalDate;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,10 +73,21 @@ public final class AccessDiff {
     public record Difference(
             Kind kind, What what, String id, String expected, String actual, int line, boolean administrative) {}
 
+    /** An id or a state, as displayed and as raw settings. */
+    private record Value(String text, String raw) {
+        static final Value NONE = new Value("", "");
+
+        static Value of(String id) {
+            return new Value(id, id);
+        }
+    }
+
+    private static final Value MEMBERSHIP = new Value("a member", "");
+
     private final AccessList list;
     private final UserConfig config;
     private final Permissions permissions;
-    private final List<Difference> found = new ArrayList<>();
+    private final Map<Difference, String> found = new LinkedHashMap<>();
 
     private AccessDiff(AccessList list, UserConfig config) {
         this.list = list;
@@ -87,26 +97,37 @@ public final class AccessDiff {
 
     /** All differences: users, groups and their members, tokens, roles, ACL entries; the cluster's first in each. */
     public static List<Difference> of(AccessList list, UserConfig config) {
+        return List.copyOf(withIdentities(list, config).keySet());
+    }
+
+    /** Like {@link #of}, but maps each difference to its id and settings without any wording, for fingerprints. */
+    public static Map<Difference, String> withIdentities(AccessList list, UserConfig config) {
         AccessDiff diff = new AccessDiff(list, config);
         diff.users();
         diff.groups();
         diff.tokens();
         diff.roles();
         diff.acl();
-        return List.copyOf(diff.found);
+        return diff.found;
     }
 
-    private void more(What what, String id, String actual, int line, boolean administrative) {
-        found.add(new Difference(Kind.MORE, what, id, "", actual, line, administrative));
+    private void more(What what, Value id, Value actual, int line, boolean administrative) {
+        add(Kind.MORE, what, id, Value.NONE, actual, line, administrative);
     }
 
-    private void less(What what, String id, String expected, boolean administrative) {
-        found.add(new Difference(Kind.LESS, what, id, expected, "", 0, administrative));
+    private void less(What what, Value id, Value expected, boolean administrative) {
+        add(Kind.LESS, what, id, expected, Value.NONE, 0, administrative);
     }
 
-    private void otherwise(What what, String id, String expected, String actual, int line, boolean administrative) {
+    private void add(Kind kind, What what, Value id, Value expected, Value actual, int line, boolean administrative) {
+        String identity = String.join("/", id.raw(), expected.raw(), actual.raw());
+        found.put(
+                new Difference(kind, what, id.text(), expected.text(), actual.text(), line, administrative), identity);
+    }
+
+    private void otherwise(What what, Value id, Value expected, Value actual, int line, boolean administrative) {
         if (!expected.equals(actual)) {
-            found.add(new Difference(Kind.OTHERWISE, what, id, expected, actual, line, administrative));
+            add(Kind.OTHERWISE, what, id, expected, actual, line, administrative);
         }
     }
 
@@ -133,27 +154,32 @@ public final class AccessDiff {
         Map<String, UserEntry> wanted = by(list.users(), UserEntry::id);
         for (User user : config.users().values()) {
             UserEntry entry = wanted.get(user.id());
-            String actual = state(user.enabled(), AccessExport.lastDay(user.expires()));
+            Value actual = state(user.enabled(), AccessExport.lastDay(user.expires()));
             boolean administrator = isAdministrator(Principal.user(user.id()));
             if (entry != null) {
                 otherwise(
                         What.USER,
-                        user.id(),
+                        Value.of(user.id()),
                         state(entry.enabled(), entry.expires()),
                         actual,
                         user.line(),
                         administrator);
             } else if (!user.id().equals(UserConfig.ROOT)) {
-                more(What.USER, user.id(), actual, user.line(), administrator);
+                more(What.USER, Value.of(user.id()), actual, user.line(), administrator);
             }
         }
         wanted.values().stream()
                 .filter(entry -> config.user(entry.id()).isEmpty())
-                .forEach(entry -> less(What.USER, entry.id(), state(entry.enabled(), entry.expires()), false));
+                .forEach(
+                        entry -> less(What.USER, Value.of(entry.id()), state(entry.enabled(), entry.expires()), false));
     }
 
-    private static String state(boolean enabled, Optional<LocalDate> expires) {
-        return (enabled ? "enabled, " : "disabled, ") + until(expires);
+    private static Value state(boolean enabled, Optional<LocalDate> expires) {
+        return new Value((enabled ? "enabled, " : "disabled, ") + until(expires), raw(enabled, expires));
+    }
+
+    private static String raw(boolean flag, Optional<LocalDate> expires) {
+        return flag + ":" + expires.map(LocalDate::toString).orElse("0");
     }
 
     private static String until(Optional<LocalDate> expires) {
@@ -168,29 +194,31 @@ public final class AccessDiff {
             boolean administrative = isAdministrator(Principal.group(group.name()));
             GroupEntry entry = wanted.get(group.name());
             if (entry == null) {
-                more(What.GROUP, group.name(), members(group.members()), group.line(), administrative);
+                more(What.GROUP, Value.of(group.name()), members(group.members()), group.line(), administrative);
                 continue;
             }
             Set<String> expected = new LinkedHashSet<>(entry.members());
             group.members().stream()
                     .filter(member -> !expected.contains(member))
                     .forEach(member ->
-                            more(What.MEMBER, in(member, group.name()), "a member", group.line(), administrative));
+                            more(What.MEMBER, in(member, group.name()), MEMBERSHIP, group.line(), administrative));
             expected.stream()
                     .filter(member -> !group.members().contains(member))
-                    .forEach(member -> less(What.MEMBER, in(member, group.name()), "a member", false));
+                    .forEach(member -> less(What.MEMBER, in(member, group.name()), MEMBERSHIP, false));
         }
         wanted.values().stream()
                 .filter(entry -> !config.groups().containsKey(entry.name()))
-                .forEach(entry -> less(What.GROUP, entry.name(), members(entry.members()), false));
+                .forEach(entry -> less(What.GROUP, Value.of(entry.name()), members(entry.members()), false));
     }
 
-    private static String in(String member, String group) {
-        return member + " in @" + group;
+    private static Value in(String member, String group) {
+        return new Value(member + " in @" + group, group + ":" + member);
     }
 
-    private static String members(java.util.Collection<String> members) {
-        return members.isEmpty() ? "no members" : "members " + String.join(", ", members);
+    private static Value members(java.util.Collection<String> members) {
+        return new Value(
+                members.isEmpty() ? "no members" : "members " + String.join(", ", members),
+                String.join(",", new TreeSet<>(members)));
     }
 
     // ------------------------------------------------------------------ tokens
@@ -199,14 +227,14 @@ public final class AccessDiff {
         Map<String, TokenEntry> wanted = by(list.tokens(), TokenEntry::id);
         for (Token token : config.tokens().values()) {
             TokenEntry entry = wanted.get(token.id());
-            String actual = tokenState(token.separated(), AccessExport.lastDay(token.expires()));
+            Value actual = tokenState(token.separated(), AccessExport.lastDay(token.expires()));
             boolean administrator = isAdministrator(Principal.token(token.id()));
             if (entry == null) {
-                more(What.TOKEN, token.id(), actual, token.line(), administrator);
+                more(What.TOKEN, Value.of(token.id()), actual, token.line(), administrator);
             } else {
                 otherwise(
                         What.TOKEN,
-                        token.id(),
+                        Value.of(token.id()),
                         tokenState(entry.separated(), entry.expires()),
                         actual,
                         token.line(),
@@ -215,11 +243,14 @@ public final class AccessDiff {
         }
         wanted.values().stream()
                 .filter(entry -> config.token(entry.id()).isEmpty())
-                .forEach(entry -> less(What.TOKEN, entry.id(), tokenState(entry.separated(), entry.expires()), false));
+                .forEach(entry ->
+                        less(What.TOKEN, Value.of(entry.id()), tokenState(entry.separated(), entry.expires()), false));
     }
 
-    private static String tokenState(boolean separated, Optional<LocalDate> expires) {
-        return (separated ? "privilege separation, " : "all that its user may, ") + until(expires);
+    private static Value tokenState(boolean separated, Optional<LocalDate> expires) {
+        return new Value(
+                (separated ? "privilege separation, " : "all that its user may, ") + until(expires),
+                raw(separated, expires));
     }
 
     // ------------------------------------------------------------------ roles
@@ -233,7 +264,7 @@ public final class AccessDiff {
             if (expected != null) {
                 otherwise(
                         What.ROLE,
-                        role.name(),
+                        Value.of(role.name()),
                         privileges(expected),
                         privileges(role.privileges()),
                         role.line(),
@@ -243,7 +274,7 @@ public final class AccessDiff {
             } else {
                 more(
                         What.ROLE,
-                        role.name(),
+                        Value.of(role.name()),
                         privileges(role.privileges()),
                         role.line(),
                         Privileges.areAdministrative(role.privileges()));
@@ -251,18 +282,20 @@ public final class AccessDiff {
         }
         wanted.values().stream()
                 .filter(entry -> config.role(entry.name()).isEmpty())
-                .forEach(entry -> less(What.ROLE, entry.name(), privileges(new TreeSet<>(entry.privileges())), false));
+                .forEach(entry ->
+                        less(What.ROLE, Value.of(entry.name()), privileges(new TreeSet<>(entry.privileges())), false));
     }
 
-    private static String privileges(SortedSet<String> privileges) {
-        return privileges.isEmpty() ? "no privileges" : String.join(", ", privileges);
+    private static Value privileges(SortedSet<String> privileges) {
+        return new Value(
+                privileges.isEmpty() ? "no privileges" : String.join(", ", privileges), String.join(",", privileges));
     }
 
     // ------------------------------------------------------------------ acl
 
     private record Key(String path, Principal subject, String role) {
-        String words() {
-            return "%s on %s for %s".formatted(role, path, subject);
+        Value id() {
+            return new Value("%s on %s for %s".formatted(role, path, subject), path + ":" + subject + ":" + role);
         }
     }
 
@@ -272,11 +305,11 @@ public final class AccessDiff {
         there.forEach((key, grant) -> {
             AclEntry entry = wanted.get(key);
             if (entry == null) {
-                more(What.ACL, key.words(), below(grant.propagate()), grant.line(), isAdministrative(grant.role()));
+                more(What.ACL, key.id(), below(grant.propagate()), grant.line(), isAdministrative(grant.role()));
             } else {
                 otherwise(
                         What.ACL,
-                        key.words(),
+                        key.id(),
                         below(entry.propagate()),
                         below(grant.propagate()),
                         grant.line(),
@@ -285,13 +318,13 @@ public final class AccessDiff {
         });
         wanted.forEach((key, entry) -> {
             if (!there.containsKey(key)) {
-                less(What.ACL, key.words(), below(entry.propagate()), freed(key));
+                less(What.ACL, key.id(), below(entry.propagate()), freed(key));
             }
         });
     }
 
-    private static String below(boolean propagate) {
-        return propagate ? "counts below, too" : "not below";
+    private static Value below(boolean propagate) {
+        return new Value(propagate ? "counts below, too" : "not below", String.valueOf(propagate));
     }
 
     /**

@@ -5,7 +5,6 @@ import holdfast.access.Permissions.Held;
 import holdfast.access.UserConfig.Grant;
 import holdfast.access.UserConfig.Token;
 import holdfast.access.UserConfig.User;
-import holdfast.text.VolatileText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,7 @@ import java.util.stream.Collectors;
 public record Answer(boolean allowed, String because, List<String> reasons) {
 
     public Answer {
-        reasons = reasons.stream().map(VolatileText::shown).toList();
+        reasons = List.copyOf(reasons);
     }
 
     /**

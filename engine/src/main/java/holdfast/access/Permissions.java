@@ -4,7 +4,6 @@ import holdfast.access.UserConfig.Grant;
 import holdfast.access.UserConfig.Pool;
 import holdfast.access.UserConfig.Role;
 import holdfast.access.UserConfig.Token;
-import holdfast.text.VolatileText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -89,7 +88,7 @@ public final class Permissions {
             return "%s by acl line %s%s%s"
                     .formatted(
                             first.path(),
-                            VolatileText.of(first.line()),
+                            first.line(),
                             first.subject().kind() == Principal.Kind.GROUP ? " for " + first.subject() : "",
                             pool.map(name -> ", through pool " + name).orElse(""));
         }

@@ -1,5 +1,7 @@
 package holdfast.access;
 
+import com.google.errorprone.annotations.FormatMethod;
+import com.google.errorprone.annotations.FormatString;
 import holdfast.text.Clean;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -162,8 +164,13 @@ public record UserConfig(
      *
      * @param why in words, cleaned and cut
      * @param kind what it was about
+     * @param key the reason as a constant in kebab case, for fingerprints
+     * @param values the affected names, for fingerprints
      */
-    public record Dropped(int line, String why, Kind kind) {
+    public record Dropped(int line, String why, Kind kind, String key, List<String> values) {
+        public Dropped {
+            values = List.copyOf(values);
+        }
 
         /** What was left out. */
         public enum Kind {
@@ -383,16 +390,21 @@ public record UserConfig(
                 case "role" -> role(fields);
                 case "acl" -> acl(fields);
                 // Not the text itself: in a file that is broken it may be anything.
-                default -> drop("a line that is none of user, token, group, pool, role, acl");
+                default -> drop("unknown-line-type", "a line that is none of user, token, group, pool, role, acl");
             }
         }
 
-        private void drop(String why) {
-            drop(why, Dropped.Kind.OTHER);
+        @FormatMethod
+        private void drop(String key, @FormatString String why, Object... values) {
+            drop(Dropped.Kind.OTHER, key, why, values);
         }
 
-        private void drop(String why, Dropped.Kind kind) {
-            dropped.add(new Dropped(number, Clean.line(why, 200), kind));
+        @FormatMethod
+        private void drop(Dropped.Kind kind, String key, @FormatString String why, Object... values) {
+            List<String> names = Arrays.stream(values)
+                    .map(value -> Clean.line(value.toString(), 200))
+                    .toList();
+            dropped.add(new Dropped(number, Clean.line(why.formatted(values), 200), kind, key, names));
         }
 
         private static String field(String[] fields, int index) {
@@ -419,9 +431,9 @@ public record UserConfig(
             String id = readable(own);
             Optional<Long> expires = epoch(field(fields, 3));
             if (!Principal.isUser(own)) {
-                drop("user '%s': not a user's name".formatted(id));
+                drop("invalid-user-name", "user '%s': not a user's name", id);
             } else if (expires.isEmpty()) {
-                drop("user '%s': its expiry is not a number".formatted(id));
+                drop("invalid-user-expiry", "user '%s': its expiry is not a number", id);
             } else {
                 String keys = field(fields, 8);
                 users.put(
@@ -445,14 +457,14 @@ public record UserConfig(
             String id = readable(field(fields, 1));
             Optional<Long> expires = epoch(field(fields, 2));
             if (!Principal.isToken(id)) {
-                drop("token '%s': not a token's id".formatted(id));
+                drop("invalid-token-id", "token '%s': not a token's id", id);
                 return;
             }
             Principal token = Principal.token(id);
             if (expires.isEmpty()) {
-                drop("token '%s': its expiry is not a number".formatted(id));
+                drop("invalid-token-expiry", "token '%s': its expiry is not a number", id);
             } else if (!users.containsKey(token.owner())) {
-                drop("token '%s': its user does not exist".formatted(id));
+                drop("token-without-user", "token '%s': its user does not exist", id);
             } else {
                 tokens.put(
                         id,
@@ -469,7 +481,7 @@ public record UserConfig(
         private void group(String[] fields) {
             String name = field(fields, 1);
             if (!Principal.isGroup(name)) {
-                drop("group '%s': not a group's name".formatted(name));
+                drop("invalid-group-name", "group '%s': not a group's name", name);
                 return;
             }
             Group before = groups.get(name);
@@ -478,7 +490,7 @@ public record UserConfig(
                 if (Principal.isUser(member)) {
                     members.add(readable(member));
                 } else {
-                    drop("group '%s': '%s' is not a user's name".formatted(name, member));
+                    drop("invalid-group-member", "group '%s': '%s' is not a user's name", name, member);
                 }
             }
             String comment = decode(field(fields, 3));
@@ -490,7 +502,7 @@ public record UserConfig(
         private void pool(String[] fields) {
             String name = field(fields, 1);
             if (!POOL.matcher(name).matches()) {
-                drop("pool '%s': not a pool's name".formatted(name));
+                drop("invalid-pool-name", "pool '%s': not a pool's name", name);
                 return;
             }
             for (int slash = name.indexOf('/'); slash > 0; slash = name.indexOf('/', slash + 1)) {
@@ -502,13 +514,13 @@ public record UserConfig(
             SortedSet<String> storages = new TreeSet<>(before == null ? new TreeSet<>() : before.storages());
             for (String text : list(field(fields, 3))) {
                 if (!GUEST.matcher(text).matches()) {
-                    drop("pool '%s': '%s' is not a guest's number".formatted(name, text));
+                    drop("invalid-pool-guest", "pool '%s': '%s' is not a guest's number", name, text);
                 } else {
                     int guest = Integer.parseInt(text);
                     if (poolOfGuest.putIfAbsent(guest, name) == null) {
                         guests.add(guest);
                     } else {
-                        drop("pool '%s': guest %d is in another pool already".formatted(name, guest));
+                        drop("guest-in-two-pools", "pool '%s': guest %d is in another pool already", name, guest);
                     }
                 }
             }
@@ -516,7 +528,7 @@ public record UserConfig(
                 if (STORAGE.matcher(storage).matches()) {
                     storages.add(storage);
                 } else {
-                    drop("pool '%s': '%s' is not a storage's name".formatted(name, storage));
+                    drop("invalid-pool-storage", "pool '%s': '%s' is not a storage's name", name, storage);
                 }
             }
             String comment = decode(field(fields, 2));
@@ -534,7 +546,7 @@ public record UserConfig(
         private void role(String[] fields) {
             String name = field(fields, 1);
             if (!Principal.isGroup(name)) {
-                drop("role '%s': not a role's name".formatted(name));
+                drop("invalid-role-name", "role '%s': not a role's name", name);
                 return;
             }
             Role before = roles.get(name);
@@ -546,8 +558,11 @@ public record UserConfig(
                 } else {
                     unknown.add(Clean.line(privilege, 100));
                     drop(
-                            "role '%s': this release knows no privilege '%s'".formatted(name, privilege),
-                            Dropped.Kind.PRIVILEGE);
+                            Dropped.Kind.PRIVILEGE,
+                            "unknown-privilege",
+                            "role '%s': this release knows no privilege '%s'",
+                            name,
+                            privilege);
                 }
             }
             roles.put(name, new Role(name, privileges, unknown, release.isBuiltIn(name), number));
@@ -567,27 +582,30 @@ public record UserConfig(
             boolean propagate = truth(field(fields, 1));
             Optional<String> path = path(field(fields, 2)).map(Parser::node);
             if (path.isEmpty()) {
-                drop("acl: '%s' is not a path".formatted(field(fields, 2)));
+                drop("invalid-acl-path", "acl: '%s' is not a path", field(fields, 2));
                 return;
             }
             if (path.get().chars().filter(character -> character == '/').count() > MOST_PARTS) {
-                drop("acl: a path of more than %d parts".formatted(MOST_PARTS));
+                drop("acl-path-too-deep", "acl: a path of more than %d parts", MOST_PARTS);
                 return;
             }
             for (String role : list(field(fields, 4))) {
                 if (!roles.containsKey(role)) {
-                    drop("acl on %s: there is no role '%s'".formatted(path.get(), role));
+                    drop("unknown-acl-role", "acl on %s: there is no role '%s'", path.get(), role);
                     continue;
                 }
                 for (String own : list(field(fields, 3))) {
                     String item = readable(own);
                     Optional<Principal> subject = Principal.parse(item);
                     if (subject.isEmpty()) {
-                        drop("acl on %s: '%s' is no user, group or token".formatted(path.get(), item));
+                        drop("invalid-acl-subject", "acl on %s: '%s' is no user, group or token", path.get(), item);
                     } else if (subject.get().kind() == Principal.Kind.TOKEN && !tokens.containsKey(item)) {
                         drop(
-                                "acl on %s: there is no token '%s'".formatted(path.get(), item),
-                                Dropped.Kind.ENTRY_OF_NO_TOKEN);
+                                Dropped.Kind.ENTRY_OF_NO_TOKEN,
+                                "unknown-acl-token",
+                                "acl on %s: there is no token '%s'",
+                                path.get(),
+                                item);
                     } else {
                         // One line can name thousands of subjects and as many roles: a file of 1 MiB, millions.
                         if (grants.size() >= MOST_GRANTS) {

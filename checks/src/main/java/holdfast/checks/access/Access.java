@@ -26,7 +26,6 @@ import holdfast.proxmox.Membership;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
-import holdfast.text.VolatileText;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -40,6 +39,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -488,23 +488,24 @@ final class Access {
     /**
      * Somebody or something that a finding is about.
      *
+     * @param fault what identifies it across runs
      * @param name as the sentence names it
      * @param evidence what was read of it, with its line in user.cfg
      * @param advice commands that mend it
      * @param severity where it differs from the check's own
      */
-    record Violation(String name, String evidence, List<String> advice, Optional<Severity> severity) {
+    record Violation(Fault fault, String name, String evidence, List<String> advice, Optional<Severity> severity) {
         Violation {
             advice = List.copyOf(advice);
         }
 
         Violation as(Severity other) {
-            return new Violation(name, evidence, advice, Optional.of(other));
+            return new Violation(fault, name, evidence, advice, Optional.of(other));
         }
     }
 
-    static Violation violation(String name, String evidence, String... advice) {
-        return new Violation(name, evidence, List.of(advice), Optional.empty());
+    static Violation violation(Fault fault, String name, String evidence, String... advice) {
+        return new Violation(fault, name, evidence, List.of(advice), Optional.empty());
     }
 
     /** A failure that names its violations; it ranks as the worst of them, where they rank by themselves. */
@@ -520,18 +521,26 @@ final class Access {
         Verdict.Fail fail = Verdict.fail("%s: %s", sentence, names)
                 .actual(names)
                 .evidence(shown(violations.stream().map(Violation::evidence).toList()))
-                .advice(advice.toArray(String[]::new))
-                .comparedOn(
-                        "violation",
-                        violations.stream()
-                                .flatMap(violation -> Stream.of(violation.name(), violation.evidence()))
-                                .toList());
+                .advice(advice.toArray(String[]::new));
+        fail = comparedOn(fail, violations);
         return violations.stream().allMatch(violation -> violation.severity().isPresent())
                 ? fail.severity(violations.stream()
                         .flatMap(violation -> violation.severity().stream())
                         .max(Severity::compareTo)
                         .orElseThrow())
                 : fail;
+    }
+
+    /** Adds the violations to what identifies the failure across runs. */
+    static Verdict.Fail comparedOn(Verdict.Fail fail, List<Violation> violations) {
+        Map<String, List<String>> byKey = violations.stream()
+                .map(Violation::fault)
+                .collect(Collectors.groupingBy(Fault::key, Collectors.mapping(Fault::value, Collectors.toList())));
+        Verdict.Fail compared = fail;
+        for (Map.Entry<String, List<String>> faults : byKey.entrySet()) {
+            compared = compared.comparedOn(faults.getKey(), faults.getValue());
+        }
+        return compared;
     }
 
     /** A file may have names of a megabyte; a command is whole, or is none. */
@@ -557,8 +566,7 @@ final class Access {
 
     /** The same with the line of user.cfg that each stands in. */
     static String withLines(Map<String, Integer> all) {
-        return some(all.entrySet().stream()
-                .map(one -> "%s (line %s)".formatted(name(one.getKey()), VolatileText.of(one.getValue()))));
+        return some(all.entrySet().stream().map(one -> "%s (line %s)".formatted(name(one.getKey()), one.getValue())));
     }
 
     private static String name(String text) {
@@ -571,7 +579,7 @@ final class Access {
 
     static String line(int number, String text) {
         // Somebody else's line above moves it.
-        return number == 0 ? text : "user.cfg line %s: %s".formatted(VolatileText.of(number), text);
+        return number == 0 ? text : "user.cfg line %s: %s".formatted(number, text);
     }
 
     /** The day of a moment, UTC. */

@@ -71,7 +71,8 @@ public final class Administrators implements AccessCheck {
                                 policy.access().administrators().isEmpty()
                                         ? "root@pam alone: the policy's access.administrators is empty"
                                         : "root@pam, %s"
-                                                .formatted(names(policy.access().administrators()))));
+                                                .formatted(names(policy.access().administrators())))
+                        .comparedOn("allowed", policy.access().administrators()));
     }
 
     private static Map<Principal, Violation> violations(Access access, Policy policy) {
@@ -294,6 +295,24 @@ public final class Administrators implements AccessCheck {
                         : " (without effect while %s may not)".formatted(token.user());
     }
 
+    private static Fault fault(Access access, Principal subject, List<Held> giving) {
+        Fault fault = Fault.of("unlisted-administrator", subject).with("acl", giving);
+        UserConfig config = access.config();
+        return switch (subject.kind()) {
+            case GROUP -> fault.with("member", access.permissions().usersBehind(subject));
+            case USER -> {
+                User user = config.user(subject.id()).orElseThrow();
+                yield fault.with("enable", user.enabled()).with("expired", user.isExpired(access.now()));
+            }
+            case TOKEN -> {
+                Token token = config.token(subject.id()).orElseThrow();
+                yield fault.with("privsep", token.separated())
+                        .with("expired", token.isExpired(access.now()))
+                        .with("effective", access.isAdministrative(subject));
+            }
+        };
+    }
+
     private static Violation violationOf(Access access, Principal subject, String who, String remark) {
         List<Held> giving = giving(access, subject);
         Optional<Token> open = access.config().token(subject.id()).filter(token -> !token.separated());
@@ -319,6 +338,7 @@ public final class Administrators implements AccessCheck {
         advice.add("or, where it is right, name it in the policy: access: { administrators: [%s] }"
                 .formatted(PveumAdvice.word(subject.toString())));
         return new Violation(
+                fault(access, subject, giving),
                 subject + who + remark,
                 "%s: %s%s"
                         .formatted(

@@ -67,7 +67,8 @@ public final class ApprovedList implements AccessCheck {
     }
 
     private static Verdict judge(Access access, Policy policy, AccessList list) {
-        List<Difference> differences = AccessDiff.of(list, access.config());
+        Map<Difference, String> identities = AccessDiff.withIdentities(list, access.config());
+        List<Difference> differences = List.copyOf(identities.keySet());
         if (differences.isEmpty()) {
             return pass(
                     "%s, %s and %s are as the access list has them",
@@ -78,8 +79,8 @@ public final class ApprovedList implements AccessCheck {
         return mending(access, policy, list, differences)
                 .on(failFor(
                                 "it differs from the access list",
-                                differences.stream()
-                                        .map(ApprovedList::violationOf)
+                                identities.entrySet().stream()
+                                        .map(one -> violationOf(one.getKey(), one.getValue()))
                                         .toList())
                         .expected("what the access list says"));
     }
@@ -218,9 +219,11 @@ public final class ApprovedList implements AccessCheck {
         };
     }
 
-    private static Violation violationOf(Difference difference) {
+    private static Violation violationOf(Difference difference, String identity) {
         String what = "%s %s".formatted(difference.what().label(), difference.id());
+        String key = difference.kind().label() + "-" + difference.what().label();
         return new Violation(
+                Fault.of(key, identity),
                 "%s %s"
                         .formatted(
                                 switch (difference.kind()) {

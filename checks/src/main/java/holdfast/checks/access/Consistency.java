@@ -58,6 +58,12 @@ public final class Consistency implements AccessCheck {
                                                                                                     .length()))))
                                                     .collect(Collectors.joining(", "))))
                             .toList())
+                    .comparedOn(
+                            "different-file",
+                            cluster.others().entrySet().stream()
+                                    .flatMap(
+                                            other -> other.getValue().stream().map(file -> other.getKey() + ":" + file))
+                                    .toList())
                     .advice(
                             "scan again in some seconds: somebody may have changed a user while the members were read",
                             "if it stays so, on each member: pvecm status; systemctl status pve-cluster; sha256sum /etc/pve/user.cfg /etc/pve/domains.cfg /etc/pve/datacenter.cfg",

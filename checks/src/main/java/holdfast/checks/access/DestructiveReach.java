@@ -27,7 +27,6 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.proxmox.Guest;
 import holdfast.text.Clean;
-import holdfast.text.VolatileText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -384,10 +383,31 @@ public final class DestructiveReach implements AccessCheck {
         }
         advice.add(meant(excess));
         return new Violation(
+                fault(excess),
                 "%s %s".formatted(who(excess), could(excess)),
                 "%s: %s".formatted(who(excess), evidence(access, excess)),
                 advice,
                 Optional.of(excess.severity()));
+    }
+
+    private static Fault fault(Excess excess) {
+        GuestReach reach = excess.reach();
+        Fault fault = Fault.of("destructive-reach", excess.subjects())
+                .with("prune", excess.pruned())
+                .with("prune-acl", excess.pruningRoles().toList())
+                .with("backups", excess.forGood() ? reach.storages() : List.of())
+                .with("pbs", reach.servers());
+        if (!excess.reachesGuests()) {
+            return fault;
+        }
+        // Without a scope, the guests are left out: a new guest is not a new fault.
+        return fault.with("privilege", excess.rights().privilege())
+                .with("acl", excess.rights().by())
+                .with("scope", excess.scope())
+                .with("guest", excess.scope().isEmpty() ? Set.of() : excess.deleted())
+                .with(
+                        "all-guests",
+                        excess.scope().isEmpty() && excess.rights().on().size() == reach.guests());
     }
 
     private static String who(Excess excess) {
@@ -414,8 +434,8 @@ public final class DestructiveReach implements AccessCheck {
             said.add("%s on %s of %s by %s"
                     .formatted(
                             excess.rights().privilege(),
-                            VolatileText.of(excess.rights().on().size()),
-                            VolatileText.text(count(reach.guests(), "guest", "guests")),
+                            excess.rights().on().size(),
+                            count(reach.guests(), "guest", "guests"),
                             roles(excess.rights().by().stream())));
         }
         if (!excess.pruned().isEmpty()) {

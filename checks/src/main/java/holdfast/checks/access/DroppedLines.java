@@ -33,6 +33,7 @@ public final class DroppedLines implements AccessCheck {
                 .filter(dropped -> dropped.kind() == Dropped.Kind.OTHER)
                 .map(
                         dropped -> violation(
+                                Fault.of(dropped.key(), String.join(":", dropped.values())),
                                 dropped.why(),
                                 line(dropped.line(), dropped.why()),
                                 "what is meant is set anew with pveum; what is not meant goes with the next change, since Proxmox VE writes the file without it"))

@@ -127,6 +127,7 @@ public final class ExpiredTokens implements AccessCheck {
         boolean born = token.expires() < FIRST_RELEASE;
         String since = "token %s expired on %s".formatted(token.id(), day(token.expires()));
         return violation(
+                Fault.of("expired-token", token.id()).with("expire", token.expires()),
                 born ? token.id() + " (it was never of use)" : token.id(),
                 line(
                         token.line(),

@@ -83,6 +83,12 @@ public final class ExpiredUsers implements AccessCheck {
         }
         advice.add("or, when it will never come back: " + PveumAdvice.user("delete", user.id()));
         return new Violation(
+                (user.enabled()
+                                ? Fault.of("expired-user", user.id()).with("expire", user.expires())
+                                : Fault.of("disabled-user", user.id()))
+                        .with("acl", grants)
+                        .with("group", groups.stream().map(Group::name).toList())
+                        .with("token", tokens.stream().map(Token::name).toList()),
                 "%s (%s)".formatted(user.id(), user.enabled() ? "expired on " + day(user.expires()) : "disabled"),
                 line(user.line(), "user %s keeps %s".formatted(user.id(), withLines(left))),
                 advice,

@@ -15,7 +15,6 @@ import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
-import holdfast.text.VolatileText;
 import java.util.List;
 
 /** What uses the token stops on that day, without a word from Proxmox VE before. */
@@ -38,6 +37,7 @@ public final class ExpiringTokens implements AccessCheck {
         List<Violation> tokens = access.liveTokens().stream()
                 .filter(token -> token.expires() != 0 && days(access.now(), token.expires()) < warn)
                 .map(token -> violation(
+                        Fault.of("expiring-token", token.id()).with("expire", token.expires()),
                         "%s on %s".formatted(token.id(), day(token.expires())),
                         line(
                                 token.line(),
@@ -45,8 +45,7 @@ public final class ExpiringTokens implements AccessCheck {
                                         .formatted(
                                                 token.id(),
                                                 day(token.expires()),
-                                                VolatileText.text(
-                                                        count(days(access.now(), token.expires()), "day", "days")))),
+                                                count(days(access.now(), token.expires()), "day", "days"))),
                         "where it is still needed, give what uses it a new token with the same ACL entries (pveum user token add), then: "
                                 + PveumAdvice.removeToken(access.config(), token),
                         tokenPolicy.disallowExtension()
@@ -61,6 +60,7 @@ public final class ExpiringTokens implements AccessCheck {
             return pass("no token expires within %d days", warn);
         }
         return failFor("tokens expire soon", tokens)
-                .expected("more than %d days left, or a successor that is in use".formatted(warn));
+                .expected("more than %d days left, or a successor that is in use".formatted(warn))
+                .comparedOn("warn-days", warn);
     }
 }

@@ -18,10 +18,20 @@ final class Gains {
 
     /**
      * @param of whose rights they are
-     * @param what one of them, such as {@code VM.PowerMgmt on /vms/100}
+     * @param example one of them
      * @param total whether they lead to all rights
      */
-    record Gain(Principal of, String what, boolean total) {}
+    record Gain(Principal of, Permission example, boolean total) {
+        String what() {
+            return "%s on %s".formatted(example.privilege(), example.path());
+        }
+
+        Fault fault(String key) {
+            return Fault.of(key, of).with("privilege", example.privilege()).with("path", example.path());
+        }
+    }
+
+    record Permission(String privilege, String path) {}
 
     private final Access access;
     private final Permissions permissions;
@@ -31,7 +41,7 @@ final class Gains {
     private final Map<Principal, List<String>> given = new HashMap<>();
 
     /** Of thousands of members most have their rights from the same few groups: each such set is looked at once. */
-    private final Map<List<Principal>, Optional<String>> known = new HashMap<>();
+    private final Map<List<Principal>, Optional<Permission>> known = new HashMap<>();
 
     Gains(Access access, Principal subject) {
         this.access = access;
@@ -60,7 +70,7 @@ final class Gains {
         boolean total = access.isAdministrative(other)
                 || permissions.at(other, PrivilegeEscalation.GROUPS).has("User.Modify");
         return known.computeIfAbsent(identities(other), identities -> lacking(other, identities))
-                .map(what -> new Gain(other, what, total));
+                .map(example -> new Gain(other, example, total));
     }
 
     /** Whose entries decide what somebody may. */
@@ -88,7 +98,7 @@ final class Gains {
                 .toList();
     }
 
-    private Optional<String> lacking(Principal other, List<Principal> identities) {
+    private Optional<Permission> lacking(Principal other, List<Principal> identities) {
         for (String place : reached(other, identities)) {
             for (String privilege : permissions.at(other, place).privileges().keySet()) {
                 if (!own.computeIfAbsent(
@@ -98,7 +108,7 @@ final class Gains {
                                         .privileges()
                                         .keySet())
                         .contains(privilege)) {
-                    return Optional.of("%s on %s".formatted(privilege, place));
+                    return Optional.of(new Permission(privilege, place));
                 }
             }
         }

@@ -82,6 +82,9 @@ public final class GuestGrants implements AccessCheck {
         Map<String, Integer> lines = new LinkedHashMap<>();
         grants.forEach(grant -> lines.put(grant.path(), grant.line()));
         return new Violation(
+                Fault.of("per-guest-acl", same.subject())
+                        .with("role", same.role())
+                        .with("path", lines.keySet()),
                 "%s has %s on %d guests".formatted(same.subject(), same.role(), grants.size()),
                 "%s for %s: %s".formatted(same.role(), same.subject(), withLines(lines)),
                 List.of(advice(access, same, grants)),

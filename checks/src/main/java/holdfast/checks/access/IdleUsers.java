@@ -6,6 +6,7 @@ import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
 
 import holdfast.access.Principal;
+import holdfast.access.UserConfig;
 import holdfast.access.UserConfig.User;
 import holdfast.check.CheckInfo;
 import holdfast.check.Member;
@@ -55,6 +56,12 @@ public final class IdleUsers implements AccessCheck {
 
     private static Violation violationOf(Access access, User user) {
         return violation(
+                Fault.of("user-without-permissions", user.id())
+                        .with(
+                                "group",
+                                access.config().groupsOf(user.id()).stream()
+                                        .map(UserConfig.Group::name)
+                                        .toList()),
                 user.id(),
                 line(
                         user.line(),

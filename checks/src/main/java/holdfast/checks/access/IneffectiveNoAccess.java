@@ -58,6 +58,12 @@ public final class IneffectiveNoAccess implements AccessCheck {
                 List<Left> left = left(access, grant);
                 if (!left.isEmpty()) {
                     defeated.add(violation(
+                            Fault.of("overridden-no-access", grant)
+                                    .with(
+                                            "override",
+                                            left.stream()
+                                                    .map(one -> one.fault().value())
+                                                    .toList()),
                             "%s (%s)".formatted(grant.words(), left.get(0).where()),
                             line(
                                     grant.line(),
@@ -101,7 +107,7 @@ public final class IneffectiveNoAccess implements AccessCheck {
     }
 
     /** @param where who, and at which path */
-    private record Left(String where, String words) {}
+    private record Left(Fault fault, String where, String words) {}
 
     /** What those whom it is meant for may all the same, at its path and, where it counts there, below. */
     private static List<Left> left(Access access, Grant grant) {
@@ -122,6 +128,9 @@ public final class IneffectiveNoAccess implements AccessCheck {
                 Effective effective = access.permissions().at(subject, path);
                 if (!effective.privileges().isEmpty()) {
                     left.add(new Left(
+                            Fault.of("override", subject)
+                                    .with("path", path)
+                                    .with("acl", effective.roles().values()),
                             "%s on %s".formatted(subject, path),
                             "%s may do something on %s: %s"
                                     .formatted(

@@ -57,6 +57,9 @@ public final class LockedSecondFactor implements AccessCheck {
             boolean all = own.lockedUntil() > access.now();
             if (all || own.totpLocked()) {
                 locked.add(violation(
+                        all
+                                ? Fault.of("tfa-locked", user.id()).with("until", own.lockedUntil())
+                                : Fault.of("totp-locked", user.id()),
                         user.id(),
                         line(
                                 user.line(),

@@ -62,6 +62,7 @@ public final class OrphanedAcls implements AccessCheck {
                                     grant.subject().id()));
             if (gone.isPresent()) {
                 orphans.add(violation(
+                        Fault.of(config.exists(grant.subject()) ? "acl-without-object" : "acl-without-subject", grant),
                         grant.words(),
                         line(grant.line(), "%s: %s".formatted(grant.words(), gone.get())),
                         mends(config, grant)));
@@ -74,6 +75,7 @@ public final class OrphanedAcls implements AccessCheck {
             for (String member : group.members()) {
                 if (config.user(member).isEmpty()) {
                     orphans.add(violation(
+                            Fault.of("member-without-user", member).with("group", group.name()),
                             "%s in @%s".formatted(member, group.name()),
                             line(group.line(), "group %s: there is no user %s".formatted(group.name(), member)),
                             forget(member)));
@@ -86,6 +88,7 @@ public final class OrphanedAcls implements AccessCheck {
             if (dropped.kind() == Dropped.Kind.ENTRY_OF_NO_TOKEN) {
                 orphans.add(
                         violation(
+                                Fault.of(dropped.key(), String.join(":", dropped.values())),
                                 dropped.why(),
                                 line(dropped.line(), dropped.why()),
                                 "Proxmox VE leaves such an entry out when it writes the file next, as with: pveum user modify root@pam"));

@@ -42,13 +42,14 @@ final class PrivilegeEscalation {
     /**
      * One way up.
      *
+     * @param target what is gained, for fingerprints
      * @param privilege what opens it
      * @param path where it is held
      * @param held the roles that give it there
      * @param means what it is good for
      * @param total whether it leads to every right, and not only to those on a path
      */
-    record Way(String privilege, String path, List<Held> held, String means, boolean total) {
+    record Way(Fault target, String privilege, String path, List<Held> held, String means, boolean total) {
         Way {
             held = List.copyOf(held);
         }
@@ -104,6 +105,7 @@ final class PrivilegeEscalation {
         acl(subject, ways);
         held(subject, "/access", "Sys.Modify")
                 .ifPresent(roles -> ways.add(new Way(
+                        Fault.of("modify-roles", "/access"),
                         "Sys.Modify",
                         "/access",
                         roles,
@@ -122,6 +124,7 @@ final class PrivilegeEscalation {
     private boolean users(Principal subject, List<Way> ways) {
         Optional<List<Held>> roles = held(subject, GROUPS, "User.Modify");
         roles.ifPresent(held -> ways.add(new Way(
+                Fault.of("modify-users", GROUPS),
                 "User.Modify",
                 GROUPS,
                 held,
@@ -146,12 +149,14 @@ final class PrivilegeEscalation {
                 .filter(member -> config.user(member).isPresent())
                 .forEach(reachable::add));
         awaited(subject, gains)
-                .ifPresent(user -> ways.add(new Way(
+                .ifPresent(gain -> ways.add(new Way(
+                        gain.fault("create-user"),
                         "User.Modify",
                         GROUPS + "/" + managed.get(0).name(),
                         held(subject, GROUPS + "/" + managed.get(0).name(), "User.Modify")
                                 .orElse(List.of()),
-                        user,
+                        "it may make the user %s, who does not exist and for whom %s waits"
+                                .formatted(gain.of(), gain.what()),
                         false)));
         for (Group group : managed) {
             String path = GROUPS + "/" + group.name();
@@ -161,6 +166,7 @@ final class PrivilegeEscalation {
                             .filter(member -> !member.equals(subject.owner()) || subject.kind() == Principal.Kind.TOKEN)
                             .map(Principal::user))
                     .map(gain -> new Way(
+                            gain.fault("create-token"),
                             "User.Modify",
                             path,
                             held,
@@ -176,6 +182,10 @@ final class PrivilegeEscalation {
                     .filter(gain -> gain.total() || token.isEmpty())
                     .flatMap(gain -> newcomer(subject, reachable)
                             .map(who -> new Way(
+                                    gain.fault("join-group")
+                                            .with(
+                                                    "user",
+                                                    reachable.stream().limit(1).toList()),
                                     "User.Modify",
                                     path,
                                     held,
@@ -203,19 +213,17 @@ final class PrivilegeEscalation {
     }
 
     /** A user who does not exist, and whom entries wait for: who makes him, in a group that he manages, has them. */
-    private Optional<String> awaited(Principal subject, Gains gains) {
+    private Optional<Gains.Gain> awaited(Principal subject, Gains gains) {
         return gains.best(Stream.concat(
-                                config.grants().stream()
-                                        .map(Grant::subject)
-                                        .filter(named -> named.kind() == Principal.Kind.USER),
-                                config.groups().values().stream()
-                                        .flatMap(group -> group.members().stream())
-                                        .map(Principal::user))
-                        .filter(named -> !config.exists(named))
-                        .distinct()
-                        .filter(named -> makesUsers(subject, named.realm())))
-                .map(gain -> "it may make the user %s, who does not exist and for whom %s waits"
-                        .formatted(gain.of(), gain.what()));
+                        config.grants().stream()
+                                .map(Grant::subject)
+                                .filter(named -> named.kind() == Principal.Kind.USER),
+                        config.groups().values().stream()
+                                .flatMap(group -> group.members().stream())
+                                .map(Principal::user))
+                .filter(named -> !config.exists(named))
+                .distinct()
+                .filter(named -> makesUsers(subject, named.realm())));
     }
 
     /** Paths where it may give roles and does not have everything yet; the topmost of each branch. */
@@ -240,6 +248,7 @@ final class PrivilegeEscalation {
                             .keySet()
                             .containsAll(config.release().all())) {
                 ways.add(new Way(
+                        Fault.of("modify-acl", path),
                         "Permissions.Modify",
                         path,
                         giving,
@@ -263,6 +272,7 @@ final class PrivilegeEscalation {
                     .toList();
             if (!users.isEmpty()) {
                 ways.add(new Way(
+                        Fault.of("modify-realm", users.stream().map(User::id).toList()),
                         "Realm.Allocate",
                         REALMS,
                         roles,

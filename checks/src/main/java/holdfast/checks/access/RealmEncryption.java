@@ -69,6 +69,11 @@ public final class RealmEncryption implements AccessCheck {
                         starting ? " -starttls ldap" : "",
                         PveumAdvice.word(authority));
         return violation(
+                Fault.of("unverified-directory", realm.name())
+                        .with("type", realm.type())
+                        .with("server1", realm.option("server1").orElse(""))
+                        .with("mode", realm.mode())
+                        .with("verify", realm.flag("verify")),
                 "%s (%s)".formatted(realm.name(), clear ? "clear text" : "not verified"),
                 "domains.cfg: realm %s, %s, server %s, mode %s, verify %s"
                         .formatted(realm.name(), realm.type(), server, realm.mode(), realm.flag("verify") ? "1" : "0"),

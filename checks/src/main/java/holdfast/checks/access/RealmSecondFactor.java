@@ -72,6 +72,7 @@ public final class RealmSecondFactor implements AccessCheck {
 
     private static Violation violationOf(Access access, Realm realm) {
         List<String> advice = new ArrayList<>();
+        List<String> withoutTotp = new ArrayList<>();
         String locked = switch (access.files().factors()) {
             case Reading.Unknown<SecondFactors>(var why) -> "who has TOTP could not be read: " + why;
             case Reading.Known<SecondFactors>(var factors) -> {
@@ -80,6 +81,7 @@ public final class RealmSecondFactor implements AccessCheck {
                         .filter(user -> !factors.of(user.id()).has("totp"))
                         .map(User::id)
                         .toList();
+                withoutTotp.addAll(without);
                 if (!without.isEmpty()) {
                     advice.add("first each of these sets up TOTP: " + names(without));
                 }
@@ -93,6 +95,7 @@ public final class RealmSecondFactor implements AccessCheck {
         advice.add("to take it back, on a node: pveum realm modify %s --delete tfa"
                 .formatted(PveumAdvice.word(realm.name())));
         return new Violation(
+                Fault.of("realm-without-tfa", realm.name()).with("without-totp", withoutTotp),
                 realm.name(),
                 "domains.cfg: realm %s has no tfa; %s".formatted(realm.name(), locked),
                 advice,

@@ -13,7 +13,6 @@ import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
-import holdfast.text.VolatileText;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
@@ -56,17 +55,19 @@ public final class RootDailyUse implements AccessCheck {
         if (days.size() > allowed) {
             return Verdict.fail(
                             "root@pam was used on %s of the access log, from %s",
-                            VolatileText.of(
-                                    "%d of %d days",
-                                    days.size(), access.readLogs().days().size()),
+                            "%d of %d days"
+                                    .formatted(
+                                            days.size(),
+                                            access.readLogs().days().size()),
                             names(List.copyOf(addresses)))
                     .expected("at most %s".formatted(count(allowed, "day", "days")))
-                    .actual(VolatileText.text(count(days.size(), "day", "days")))
+                    .actual(count(days.size(), "day", "days"))
                     .evidence(days.entrySet().stream()
-                            .map(day -> VolatileText.of(
-                                    "%s: root@pam from %s", day.getKey(), names(List.copyOf(day.getValue()))))
+                            .map(day ->
+                                    "%s: root@pam from %s".formatted(day.getKey(), names(List.copyOf(day.getValue()))))
                             .toList())
                     .comparedOn("address", addresses)
+                    .comparedOn("max-days", allowed)
                     .advice(
                             "give each administrator a user of his own, named in the policy's access.administrators: pveum user add NAME@pve && pveum acl modify / --users NAME@pve --roles Administrator",
                             "keep root@pam for emergencies, with a password that lies in a safe place");
@@ -76,7 +77,7 @@ public final class RootDailyUse implements AccessCheck {
             case Reading.Known<AccessLog>(var log) ->
                 pass(
                         "root@pam was used on %s of the access log",
-                        VolatileText.of("%d of %d days", days.size(), log.days().size()));
+                        "%d of %d days".formatted(days.size(), log.days().size()));
         };
     }
 }

@@ -17,7 +17,6 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
-import holdfast.text.VolatileText;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.util.ArrayList;
@@ -90,7 +89,7 @@ public final class ScriptedPasswords implements AccessCheck {
         return logins.stream()
                 .max(Comparator.comparingLong(Login::times))
                 .filter(day -> day.times() >= OFTEN)
-                .map(day -> VolatileText.of("%d times on %s", day.times(), day.day()));
+                .map(day -> "%d times on %s".formatted(day.times(), day.day()));
     }
 
     /** The minute at which somebody came on several days; a script may take a moment longer to begin. */
@@ -106,13 +105,13 @@ public final class ScriptedPasswords implements AccessCheck {
         return minutes.entrySet().stream()
                 .filter(minute -> minute.getValue().size() >= DAYS)
                 .findFirst()
-                .map(minute -> VolatileText.of(
-                        "at about %s on %d days",
-                        minute.getKey(), minute.getValue().size()));
+                .map(minute -> "at about %s on %d days"
+                        .formatted(minute.getKey(), minute.getValue().size()));
     }
 
     private static Violation violationOf(Access access, User user, Login login, String habit) {
         return violation(
+                        Fault.of("scripted-login", user.id()).with("address", login.address()),
                         "%s from %s".formatted(user.id(), login.address()),
                         line(
                                 user.line(),

@@ -110,7 +110,10 @@ public final class SecondFactor implements AccessCheck {
                     .expected(
                             policy.access().secondFactor() == SecondFactorRule.EVERYBODY
                                     ? "a second factor of everybody who can log in"
-                                    : "a second factor of every administrator");
+                                    : "a second factor of every administrator")
+                    .comparedOn("required-for", policy.access().secondFactor().name())
+                    .comparedOn("locked-out", shutOut)
+                    .comparedOn("openid", elsewhere);
             return remark.isEmpty() ? fail : fail.alsoEvidence(List.of(remark.substring(2)));
         }
         if (!unsure.isEmpty()) {
@@ -135,6 +138,7 @@ public final class SecondFactor implements AccessCheck {
     private static Violation violationOf(Access access, User user, boolean administrator, SecondFactors factors) {
         boolean some = !factors.of(user.id()).factors().isEmpty();
         return violation(
+                Fault.of(some ? "tfa-unusable" : "tfa-missing", user.id()).with("administrator", administrator),
                 user.id(),
                 line(
                         user.line(),

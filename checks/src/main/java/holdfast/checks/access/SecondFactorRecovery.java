@@ -20,7 +20,6 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** A telephone that is lost takes the second factor along: then recovery keys help, or another administrator. */
 @CheckInfo(
@@ -71,6 +70,7 @@ public final class SecondFactorRecovery implements AccessCheck {
         List<Violation> violations = secured.stream()
                 .filter(user -> helpers < 2 && factors.of(user.id()).recoveryKeysLeft() < wanted)
                 .map(user -> violation(
+                        Fault.of("too-few-recovery-keys", user.id()).with("type", types(factors.of(user.id()))),
                         "%s (%s)"
                                 .formatted(
                                         user.id(),
@@ -83,11 +83,7 @@ public final class SecondFactorRecovery implements AccessCheck {
                                 "user %s: %s; %s left"
                                         .formatted(
                                                 user.id(),
-                                                factors.of(user.id()).factors().stream()
-                                                        .filter(SecondFactors.Factor::enabled)
-                                                        .map(SecondFactors.Factor::type)
-                                                        .distinct()
-                                                        .collect(Collectors.joining(", ")),
+                                                String.join(", ", types(factors.of(user.id()))),
                                                 count(
                                                         factors.of(user.id()).recoveryKeysLeft(),
                                                         "recovery key is",
@@ -106,6 +102,15 @@ public final class SecondFactorRecovery implements AccessCheck {
                             secured.get(0).id(), factors.of(secured.get(0).id()).recoveryKeysLeft());
         }
         return failFor("the only administrator with a second factor has too few recovery keys left", violations)
-                .expected("%d recovery keys, or a second administrator with a second factor".formatted(wanted));
+                .expected("%d recovery keys, or a second administrator with a second factor".formatted(wanted))
+                .comparedOn("min-keys", wanted);
+    }
+
+    private static List<String> types(SecondFactors.OfUser user) {
+        return user.factors().stream()
+                .filter(SecondFactors.Factor::enabled)
+                .map(SecondFactors.Factor::type)
+                .distinct()
+                .toList();
     }
 }

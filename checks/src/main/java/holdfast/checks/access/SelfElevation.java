@@ -63,7 +63,16 @@ public final class SelfElevation implements AccessCheck {
         }
         advice.add("or, where it is right, name it in the policy: access: { administrators: [%s] }"
                 .formatted(PveumAdvice.word(subject.toString())));
+        List<String> methods = ways.stream()
+                .map(way -> way.target().key() + ":"
+                        + way.target()
+                                .with("at", way.path())
+                                .with("acl", way.held())
+                                .with("total", way.total())
+                                .value())
+                .toList();
         return new Violation(
+                Fault.of("privilege-escalation", subject).with("method", methods),
                 subject.toString(),
                 "%s: %s"
                         .formatted(

@@ -17,7 +17,6 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
-import holdfast.text.VolatileText;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -100,15 +99,18 @@ public final class SharedAccounts implements AccessCheck {
                 continue;
             }
             List<String> why = new ArrayList<>();
-            if (isWord(user.id().substring(0, user.id().lastIndexOf('@')))) {
+            boolean generic = isWord(user.id().substring(0, user.id().lastIndexOf('@')));
+            if (generic) {
                 why.add("its name is not a person's");
             }
-            busiestDay(access, user, own)
-                    .ifPresent(day -> why.add(VolatileText.of(
-                            "%d addresses on %s: %s",
-                            day.getValue().size(), day.getKey(), names(List.copyOf(day.getValue())))));
+            Optional<Map.Entry<LocalDate, Set<String>>> busiest = busiestDay(access, user, own);
+            busiest.ifPresent(day -> why.add("%d addresses on %s: %s"
+                    .formatted(day.getValue().size(), day.getKey(), names(List.copyOf(day.getValue())))));
             if (!why.isEmpty()) {
                 violations.add(violation(
+                        Fault.of("shared-account", user.id())
+                                .with("generic-name", generic)
+                                .with("many-addresses", busiest.isPresent()),
                         user.id(),
                         line(user.line(), "user %s: %s".formatted(user.id(), String.join("; ", why))),
                         "if several people use it, give each a user of his own in the same groups: pveum user add NAME@REALM --groups GROUP",

@@ -162,6 +162,7 @@ public final class TenantIsolation implements AccessCheck {
             if (effective.roles().values().stream()
                     .allMatch(held -> held.grants().isEmpty())) {
                 violations.add(violation(
+                        Fault.of("root-in-tenant", member).with("tenant", tenant.name()),
                         "%s of %s (everything)".formatted(member, tenant.name()),
                         "tenant %s: %s may everything by itself".formatted(tenant.name(), member),
                         "take %s out of the policy's tenant %s".formatted(member, tenant.name())));
@@ -169,6 +170,10 @@ public final class TenantIsolation implements AccessCheck {
             }
         }
         places.forEach((grant, paths) -> violations.add(violation(
+                Fault.of("access-outside-tenant", member)
+                        .with("tenant", tenant.name())
+                        .with("acl", grant)
+                        .with("path", paths),
                 "%s of %s (%s on %s)".formatted(member, tenant.name(), grant.role(), grant.path()),
                 line(
                         grant.line(),

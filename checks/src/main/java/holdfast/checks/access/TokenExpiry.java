@@ -18,7 +18,6 @@ import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
-import holdfast.text.VolatileText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +47,7 @@ public final class TokenExpiry implements AccessCheck {
                 .toList();
         List<Violation> tokens = late.stream()
                 .map(token -> violation(
+                        Fault.of("long-lived-token", token.id()).with("expire", token.expires()),
                         token.id() + (token.expires() == 0 ? "" : " (%s)".formatted(day(token.expires()))),
                         line(
                                 token.line(),
@@ -59,8 +59,7 @@ public final class TokenExpiry implements AccessCheck {
                                                         : "expires on %s, in %s days"
                                                                 .formatted(
                                                                         day(token.expires()),
-                                                                        VolatileText.of(
-                                                                                days(access.now(), token.expires()))))),
+                                                                        days(access.now(), token.expires())))),
                         PveumAdvice.modifyToken(
                                 token,
                                 PveumAdvice.expireIn(limit, access.files().knownTokenPolicy()))))
@@ -71,7 +70,8 @@ public final class TokenExpiry implements AccessCheck {
         }
         return Mending.of(remedy(access, late, limit))
                 .on(failFor("tokens that never expire, or later than in %d days".formatted(limit), tokens)
-                        .expected("an expiry at most %d days ahead".formatted(limit)));
+                        .expected("an expiry at most %d days ahead".formatted(limit))
+                        .comparedOn("max-days", limit));
     }
 
     /** On the last midnight that the policy and the cluster's token policy allow. */

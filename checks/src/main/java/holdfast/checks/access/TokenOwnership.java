@@ -83,6 +83,10 @@ public final class TokenOwnership implements AccessCheck {
         String missing = owned ? "purpose" : meant ? "owner" : "owner and purpose";
         String words = (owned ? "" : " owner=NAME") + (meant ? "" : " purpose=\"WHAT FOR\"");
         return violation(
+                Fault.of("undocumented-token", token.id())
+                        .with("owner", owned)
+                        .with("purpose", meant)
+                        .with("comment", token.comment()),
                 token.id(),
                 line(
                         token.line(),

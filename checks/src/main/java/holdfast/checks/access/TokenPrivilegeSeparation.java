@@ -23,7 +23,6 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
-import holdfast.text.VolatileText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -227,6 +226,9 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         boolean administrative = access.isAdministrative(user);
         List<Grant> grants = grantsOf(access, token);
         return new Violation(
+                Fault.of("no-privilege-separation", token.id())
+                        .with("administrator", administrative)
+                        .with("acl", grants),
                 token.id() + (administrative ? " (its user is an administrator)" : ""),
                 line(
                         token.line(),
@@ -241,9 +243,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                                                         + grants.stream()
                                                                 .limit(5)
                                                                 .map(grant -> "%s (line %s)"
-                                                                        .formatted(
-                                                                                grant.words(),
-                                                                                VolatileText.of(grant.line())))
+                                                                        .formatted(grant.words(), grant.line()))
                                                                 .collect(Collectors.joining("; ")))),
                 List.of(),
                 Optional.of(administrative ? Severity.CRITICAL : Severity.HIGH));

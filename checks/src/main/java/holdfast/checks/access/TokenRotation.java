@@ -19,7 +19,6 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
-import holdfast.text.VolatileText;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -74,7 +73,9 @@ public final class TokenRotation implements AccessCheck {
             all.addAll(unknown);
             Verdict.Fail fail = failFor("tokens with secrets older than %d days".formatted(limit), old)
                     .expected("secrets of at most %d days".formatted(limit));
-            return fail.evidence(all.stream().map(Violation::evidence).toList());
+            return Access.comparedOn(fail, unknown)
+                    .comparedOn("max-days", limit)
+                    .evidence(all.stream().map(Violation::evidence).toList());
         }
         if (!unknown.isEmpty()) {
             return failFor("nobody knows how old the secrets of these tokens are", unknown)
@@ -95,12 +96,12 @@ public final class TokenRotation implements AccessCheck {
 
     private static Violation old(UserConfig config, Token token, LocalDate since, LocalDate today) {
         return violation(
+                Fault.of("old-secret", token.id()).with("since", since),
                 token.id(),
                 line(
                         token.line(),
                         "token %s has its secret since %s, %s days"
-                                .formatted(
-                                        token.id(), since, VolatileText.of(today.toEpochDay() - since.toEpochDay()))),
+                                .formatted(token.id(), since, today.toEpochDay() - since.toEpochDay())),
                 "make its successor, with the same rights: holdfast token rotate %s --secret-file FILE"
                         .formatted(PveumAdvice.word(token.id())),
                 "when nothing uses the old one any more, the same command once more, or: "
@@ -111,6 +112,8 @@ public final class TokenRotation implements AccessCheck {
 
     private static Violation undated(Token token, Optional<LocalDate> since) {
         return violation(
+                Fault.of("undated-secret", token.id())
+                        .with("since", since.stream().toList()),
                 token.id(),
                 line(
                         token.line(),

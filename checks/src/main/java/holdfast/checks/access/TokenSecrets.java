@@ -50,6 +50,7 @@ public final class TokenSecrets implements AccessCheck {
         for (Token token : access.config().tokens().values()) {
             if (!secrets.contains(token.id())) {
                 orphans.add(violation(
+                        Fault.of("token-without-secret", token.id()),
                         token.id() + " (no secret)",
                         line(token.line(), "token %s has no secret in token.cfg".formatted(token.id())),
                         PveumAdvice.removeToken(access.config(), token)));
@@ -66,6 +67,7 @@ public final class TokenSecrets implements AccessCheck {
                                 PveumAdvice.word(token.owner()),
                                 PveumAdvice.word(token.tokenName()));
                 orphans.add(violation(
+                        Fault.of("secret-without-token", id).with("user-exists", user),
                         id + " (a secret alone)",
                         "token.cfg: a secret for %s, which user.cfg does not have%s"
                                 .formatted(id, user ? "" : ", nor its user"),

@@ -130,6 +130,9 @@ public final class TokenSources implements AccessCheck {
         return strangers.isEmpty()
                 ? Optional.empty()
                 : Optional.of(violationOf(
+                                Fault.of("unlisted-address", token.id())
+                                        .with("address", strangers.keySet())
+                                        .with("from", from),
                                 token,
                                 "used from %s, and the access list has %s"
                                         .formatted(
@@ -151,6 +154,7 @@ public final class TokenSources implements AccessCheck {
                         >= MANY)
                 .findFirst()
                 .map(day -> violationOf(
+                                Fault.of("many-addresses", token.id()).with("address", day.getValue()),
                                 token,
                                 "used from %d addresses on %s: %s"
                                         .formatted(
@@ -196,7 +200,15 @@ public final class TokenSources implements AccessCheck {
         return before.isEmpty() || fresh.isEmpty()
                 ? Optional.empty()
                 : Optional.of(violationOf(
-                                token, "used from %s, and before only from %s".formatted(names(fresh), names(before)))
+                                Fault.of("new-address", token.id())
+                                        .with(
+                                                "address",
+                                                places.keySet().stream()
+                                                        .filter(place -> !before.contains(place))
+                                                        .toList())
+                                        .with("before", before),
+                                token,
+                                "used from %s, and before only from %s".formatted(names(fresh), names(before)))
                         .as(Severity.MEDIUM));
     }
 
@@ -207,8 +219,9 @@ public final class TokenSources implements AccessCheck {
                 : address;
     }
 
-    private static Violation violationOf(Token token, String what) {
+    private static Violation violationOf(Fault fault, Token token, String what) {
         return violation(
+                fault,
                 token.id(),
                 line(token.line(), "token %s: %s".formatted(token.id(), what)),
                 "look at what it did: holdfast token trace " + PveumAdvice.word(token.id()),

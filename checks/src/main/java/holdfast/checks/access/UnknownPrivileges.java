@@ -87,6 +87,9 @@ public final class UnknownPrivileges implements AccessCheck {
                                         PveumAdvice.word(role.name()),
                                         PveumAdvice.word(String.join(",", role.privileges()))));
         return new Violation(
+                Fault.of("unknown-privilege", role.name())
+                        .with("unknown", role.unknown())
+                        .with("privilege", role.privileges()),
                 "%s (%s)".formatted(role.name(), unknown),
                 line(
                         role.line(),

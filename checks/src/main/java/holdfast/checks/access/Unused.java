@@ -11,7 +11,6 @@ import holdfast.check.Verdict;
 import holdfast.memory.Memory;
 import holdfast.policy.Policy;
 import holdfast.probe.Reading;
-import holdfast.text.VolatileText;
 import java.time.LocalDate;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -73,7 +72,7 @@ final class Unused {
             return notApplicable(
                     "%s, day %s of %d: no use of %s so far; each stored scan adds to the history",
                     Verdict.COLLECTING,
-                    VolatileText.of(today.toEpochDay() - since.toEpochDay()),
+                    today.toEpochDay() - since.toEpochDay(),
                     wanted,
                     names(unused.keySet().stream().map(Account::id).toList()));
         }
@@ -81,6 +80,10 @@ final class Unused {
                         "not used for %d days, or new".formatted(wanted),
                         unused.entrySet().stream()
                                 .map(one -> violation(
+                                        Fault.of("unused", one.getKey().id())
+                                                .with(
+                                                        "last-use",
+                                                        one.getValue().stream().toList()),
                                         one.getKey().id(),
                                         line(
                                                 one.getKey().line(),
@@ -92,10 +95,10 @@ final class Unused {
                                                                         .map(day -> "last used on " + day)
                                                                         .orElse(
                                                                                 "no use since %s, from when on uses are known"
-                                                                                        .formatted(VolatileText.text(
-                                                                                                since.toString()))))),
+                                                                                        .formatted(since.toString())))),
                                         one.getKey().advice()))
                                 .toList())
-                .expected("a use within %d days".formatted(wanted));
+                .expected("a use within %d days".formatted(wanted))
+                .comparedOn("max-days", wanted);
     }
 }

@@ -63,11 +63,12 @@ public final class Webauthn implements AccessCheck {
             return users.isEmpty()
                     ? notApplicable("nobody has a WebAuthn key, and datacenter.cfg has no webauthn setting")
                     : mismatch(
-                            "datacenter.cfg has no webauthn setting, so the keys of %s cannot be used"
-                                    .formatted(names(users)),
-                            "none",
-                            setting,
-                            List.of());
+                                    "datacenter.cfg has no webauthn setting, so the keys of %s cannot be used"
+                                            .formatted(names(users)),
+                                    "none",
+                                    setting,
+                                    List.of())
+                            .comparedOn("keys-without-setting", users);
         }
         return judge(access, setting);
     }
@@ -78,25 +79,32 @@ public final class Webauthn implements AccessCheck {
         Optional<String> host = origin.flatMap(Webauthn::host);
         if (origin.isPresent() && host.isEmpty()) {
             return mismatch(
-                    "the origin of webauthn is not an https address of a host", origin.get(), setting, List.of());
+                            "the origin of webauthn is not an https address of a host",
+                            origin.get(),
+                            setting,
+                            List.of())
+                    .comparedOn("invalid-origin");
         }
         if (!id.matches("[a-z0-9]([a-z0-9.-]*[a-z0-9])?") || id.matches("[0-9.]+")) {
             return mismatch(
-                    "the id of webauthn is not a host's name; browsers take no address",
-                    id.isEmpty() ? "no id" : id,
-                    setting,
-                    List.of());
+                            "the id of webauthn is not a host's name; browsers take no address",
+                            id.isEmpty() ? "no id" : id,
+                            setting,
+                            List.of())
+                    .comparedOn("invalid-id");
         }
         if (host.filter(name -> !isBelow(name, id)).isPresent()) {
             return mismatch(
-                    "the id of webauthn, %s, is neither the origin's host %s nor a domain above it"
-                            .formatted(id, host.get()),
-                    id,
-                    setting,
-                    List.of());
+                            "the id of webauthn, %s, is neither the origin's host %s nor a domain above it"
+                                    .formatted(id, host.get()),
+                            id,
+                            setting,
+                            List.of())
+                    .comparedOn("origin-outside-id");
         }
         List<String> evidence = new ArrayList<>();
         List<String> unread = new ArrayList<>(access.cluster().silent().keySet());
+        List<String> servedNames = new ArrayList<>();
         boolean fits = false;
         for (Map.Entry<String, Access.Facts> member : access.facts().entrySet()) {
             switch (member.getValue().certificates().then(Certificates::served)) {
@@ -105,6 +113,7 @@ public final class Webauthn implements AccessCheck {
                 case Reading.Known<Certificates.Certificate>(var served) -> {
                     evidence.add("%s serves a certificate for %s"
                             .formatted(member.getKey(), served.names().isEmpty() ? "no name" : names(served.names())));
+                    served.names().forEach(name -> servedNames.add(member.getKey() + ":" + name));
                     fits |= served.names().stream()
                             .map(name -> name.toLowerCase(Locale.ROOT))
                             .anyMatch(name -> host.isPresent() ? covers(name, host.get()) : isBelow(name, id));
@@ -117,13 +126,17 @@ public final class Webauthn implements AccessCheck {
         return fits
                 ? pass("%s is among the names that the members' certificates are for", host.orElse(id))
                 : mismatch(
-                        "no member serves a certificate for %s".formatted(host.orElse(id + " or a name below it")),
-                        "certificates for other names",
-                        setting,
-                        evidence);
+                                "no member serves a certificate for %s"
+                                        .formatted(host.orElse(id + " or a name below it")),
+                                "certificates for other names",
+                                setting,
+                                evidence)
+                        .comparedOn("no-certificate")
+                        .comparedOn("served-name", servedNames);
     }
 
-    private static Verdict mismatch(String because, String actual, Map<String, String> setting, List<String> evidence) {
+    private static Verdict.Fail mismatch(
+            String because, String actual, Map<String, String> setting, List<String> evidence) {
         List<String> lines = new ArrayList<>();
         lines.add("datacenter.cfg: webauthn %s"
                 .formatted(
@@ -138,6 +151,11 @@ public final class Webauthn implements AccessCheck {
                         "an id that is the name of the web interface or a domain above it, and a certificate for that name")
                 .actual(actual)
                 .evidence(lines)
+                .comparedOn(
+                        "setting",
+                        setting.entrySet().stream()
+                                .map(entry -> entry.getKey() + "=" + entry.getValue())
+                                .toList())
                 .advice(
                         "with the name that people type in the place of HOST: pvesh set /cluster/options --webauthn 'rp=NAME,origin=https://HOST:8006,id=HOST'",
                         "a change of id makes every key that is registered useless: each user registers his anew, so each needs another factor or recovery keys first",

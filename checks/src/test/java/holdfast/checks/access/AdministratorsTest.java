@@ -114,4 +114,18 @@ final class AdministratorsTest {
                                 .source())
                 .fails("x\\x1b[31m@pve");
     }
+
+    @Test
+    void fingerprintDependsOnEntriesAndMembersButNotOnTheirOrder() {
+        String group = "group:ops:alice@pve::\n";
+        String ops = "acl:1:/:@ops:Administrator:\n";
+        String bob = "acl:1:/:bob@pve:Administrator:\n";
+        amongPeople(new Administrators(), group + ops + bob)
+                .fails("@ops")
+                .isTheSameAfter(
+                        SomeAccess.with(SomeAccess.PEOPLE + group + bob + ops).source())
+                .differsAfter(SomeAccess.with(SomeAccess.PEOPLE + group + ops).source())
+                .differsAfter(SomeAccess.with(SomeAccess.PEOPLE + group.replace("alice@pve", "carol@corp") + ops + bob)
+                        .source());
+    }
 }

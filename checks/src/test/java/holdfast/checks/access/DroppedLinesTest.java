@@ -19,4 +19,15 @@ final class DroppedLinesTest {
         amongPeople(new DroppedLines(), "role:Old:VM.Monitor:\nacl:1:/vms:bob@pve!none:PVEVMUser:\n")
                 .passes();
     }
+
+    @Test
+    void fingerprintDependsOnTheIgnoredEntryButNotOnItsLine() {
+        String entry = "acl:1:/:alice@pve:Typo:\n";
+        SomeAccess.amongPeople(new DroppedLines(), entry)
+                .fails("Typo")
+                .isTheSameAfter(
+                        SomeAccess.with(SomeAccess.PEOPLE + "\n" + entry).source())
+                .differsAfter(SomeAccess.with(SomeAccess.PEOPLE + entry.replace("Typo", "Other"))
+                        .source());
+    }
 }

@@ -152,4 +152,15 @@ final class SelfElevationTest {
         amongPeople(new SelfElevation(), "pool:t1::::\nacl:1:/pool/t1:alice@pve:PVEPoolAdmin,PVEVMAdmin:\n")
                 .passes();
     }
+
+    @Test
+    void fingerprintDependsOnThePathButNotOnTheLine() {
+        String entry = "role:Grant:Permissions.Modify:\nacl:1:/vms:alice@pve:Grant:\n";
+        SomeAccess.amongPeople(new SelfElevation(), entry)
+                .fails("alice@pve")
+                .isTheSameAfter(
+                        SomeAccess.with(SomeAccess.PEOPLE + "\n" + entry).source())
+                .differsAfter(SomeAccess.with(SomeAccess.PEOPLE + entry.replace("/vms", "/storage"))
+                        .source());
+    }
 }

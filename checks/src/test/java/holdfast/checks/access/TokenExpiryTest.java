@@ -52,4 +52,18 @@ final class TokenExpiryTest {
                 .fails("e\\x1b[2J'$(id)@pve!run")
                 .advising("pveum user token modify 'e\\x1b[2J'\\''$(id)@pve' 'run'");
     }
+
+    @Test
+    void fingerprintDependsOnTokenAndExpiryOnly() {
+        String users = "user:ci@pve:1:0::::::\n";
+        String token = "token:ci@pve!run:%d:1::\n";
+        ofCi(new TokenExpiry(), token.formatted(in(400)))
+                .fails("ci@pve!run")
+                .isTheSameAfter(
+                        SomeAccess.with("\n" + users + token.formatted(in(400))).source())
+                .differsAfter(SomeAccess.with(users + token.formatted(in(401))).source())
+                .differsAfter(
+                        SomeAccess.with(users + token.replace("run", "other").formatted(in(400)))
+                                .source());
+    }
 }
