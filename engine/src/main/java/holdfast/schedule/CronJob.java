@@ -11,66 +11,70 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A scan as a CronJob of Kubernetes (batch/v1), in a pod that the Pod Security Standard "restricted" lets in
+ * A scan as a Kubernetes CronJob (batch/v1), in a pod that meets the "restricted" Pod Security Standard
  * (https://kubernetes.io/docs/concepts/security/pod-security-standards/).
  *
- * @param schedule what runs, with arguments as they are in the pod
- * @param image the image that it runs in
- * @param program holdfast's launcher in that image
- * @param configuration files of the ConfigMap by their keys
- * @param secrets files of the Secret by their keys
+ * @param schedule the schedule, with paths as seen in the pod
+ * @param image the container image
+ * @param program the holdfast launcher in that image
+ * @param configuration the ConfigMap's files by key
+ * @param secrets the Secret's files by key
  */
 public record CronJob(
         Schedule schedule, String image, Path program, Map<String, Path> configuration, Map<String, Path> secrets) {
 
-    /** Where the pod has the files of its ConfigMap. */
+    /** The mount point of the ConfigMap. */
     public static final Path CONFIGURATION = Path.of("/etc/holdfast/config");
 
-    /** Where it has those of its Secret; holdfast takes it for the directory of credentials. */
+    /** The mount point of the Secret, which holdfast uses as its credentials directory. */
     public static final Path SECRETS = Path.of("/etc/holdfast/secrets");
 
-    /** What outlives the pod. */
+    /** The persistent volume. */
     public static final Path STATE = Path.of("/var/lib/holdfast");
 
-    /** Where reports go that are written to files. */
+    /** The directory for report files. */
     public static final Path REPORTS = STATE.resolve("reports");
 
     private static final Path HOME = Path.of("/home/holdfast");
 
-    /** The user that the Containerfile makes for pods: no image gives files to it. */
+    /** The user that the Containerfile creates for pods. It owns no files in any image. */
     private static final int USER = 65532;
 
-    /** Readable for the pod's group: octal 440. */
+    /** Readable by the pod's group: octal 440. */
     private static final int GROUP_READABLE = 0440;
 
-    /** @throws IllegalArgumentException for an image, a key or a path that cannot be one */
+    /**
+     * Validates the arguments.
+     *
+     * @throws IllegalArgumentException for an invalid image, key or path
+     */
     public CronJob {
         configuration = Map.copyOf(configuration);
         secrets = Map.copyOf(secrets);
         if (!image.matches("[a-z0-9][A-Za-z0-9._:/@-]{0,250}")) {
-            throw new IllegalArgumentException("'%s' is no name of an image".formatted(Clean.line(image, 80)));
+            throw new IllegalArgumentException("'%s' is not a valid image name".formatted(Clean.line(image, 80)));
         }
         if (!program.isAbsolute()) {
-            throw new IllegalArgumentException("%s is not absolute".formatted(program));
+            throw new IllegalArgumentException("%s is not an absolute path".formatted(program));
         }
         List<String> keys = new ArrayList<>(configuration.keySet());
         keys.addAll(secrets.keySet());
         keys.stream().filter(key -> !isKey(key)).findFirst().ifPresent(key -> {
             throw new IllegalArgumentException(
-                    "'%s' cannot be a key in a ConfigMap or a Secret: letters, digits, and -._ can"
+                    "'%s' is not a valid ConfigMap or Secret key; use only letters, digits and -._"
                             .formatted(Clean.line(key, 80)));
         });
     }
 
-    /** Whether a ConfigMap or a Secret can have such a key. */
+    /** Whether the text is a valid ConfigMap or Secret key. */
     public static boolean isKey(String text) {
         return text.matches("[A-Za-z0-9._-]{1,253}") && !text.startsWith("..") && !text.equals(".");
     }
 
     /**
-     * The manifest: a claim for the history's volume and the job, with the commands that make what they need.
+     * Returns the manifest: the history's volume claim and the job, preceded by the commands that create their inputs.
      *
-     * @throws IllegalArgumentException for a time that crontab(5) cannot say
+     * @throws IllegalArgumentException for a time that crontab(5) cannot express
      */
     public String yaml() {
         return comment() + YamlWriter.write(claim()) + "---\n" + YamlWriter.write(job());
@@ -82,9 +86,9 @@ public record CronJob(
 
     private String comment() {
         List<String> lines = new ArrayList<>(List.of(
-                "# Written by holdfast schedule print. There is no published image: build one with holdfast at",
-                "# %s and a JDK 21 or newer that its .mvn/find-jdk finds.".formatted(program),
-                "# What the pod reads is made with:"));
+                "# Written by holdfast schedule print. There is no published image; build one with holdfast at",
+                "# %s and a JDK 21 or later that its .mvn/find-jdk can find.".formatted(program),
+                "# Create the pod's configuration and secrets with:"));
         if (!configuration.isEmpty()) {
             lines.add("#   kubectl create configmap %s%s".formatted(name(), from(configuration)));
         }
@@ -127,7 +131,7 @@ public record CronJob(
         String when = schedule.timerSpec()
                 .cron()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "Kubernetes has no '%s': take hourly, daily, weekly, monthly, HH:MM or DAY HH:MM"
+                        "Kubernetes does not support the schedule '%s'; use hourly, daily, weekly, monthly, HH:MM or DAY HH:MM"
                                 .formatted(schedule.timerSpec().event().text())));
         long delay = schedule.delay().toSeconds();
         return map(
@@ -215,7 +219,7 @@ public record CronJob(
         List<Map<String, Object>> environment = new ArrayList<>(List.of(
                 map("name", "HOME", "value", HOME.toString()),
                 map("name", "XDG_STATE_HOME", "value", STATE.toString()),
-                // The image cannot be written, and the pod is gone before a cache would be ready.
+                // The image is read-only, and the pod exits before a cache would be ready.
                 map("name", "HOLDFAST_CACHE", "value", "none")));
         if (!secrets.isEmpty()) {
             environment.add(map("name", "CREDENTIALS_DIRECTORY", "value", SECRETS.toString()));
@@ -250,8 +254,8 @@ public record CronJob(
     }
 
     /**
-     * Exit code 1 is a finding and no failure of the job, as in systemd's unit. The reports' directory is made here,
-     * since the volume begins empty.
+     * Exit code 1 means findings and does not fail the job, as in the systemd unit. The script creates the reports
+     * directory because the volume starts empty.
      */
     private static String script(long delay) {
         String sleep =
@@ -271,7 +275,7 @@ public record CronJob(
                         .orElse("");
     }
 
-    /** Kubernetes expands {@code $(NAME)} in a container's words; two dollars stand for one. */
+    /** Escapes {@code $(NAME)}, which Kubernetes expands in container arguments. */
     private static String expanded(String word) {
         return word.replace("$(", "$$(");
     }

@@ -10,20 +10,21 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A scan that runs by the clock.
+ * A scheduled scan.
  *
- * @param name tells it from other schedules of this machine; the units are called {@code holdfast-NAME}
+ * @param name unique on this machine; the units are named {@code holdfast-NAME}
  * @param program the absolute path of holdfast
- * @param javaHome the JDK that it is to run on, should that be another than the launcher would find
- * @param arguments of {@code holdfast scan}, such as {@code -i /etc/holdfast/inventory.yml}
- * @param timerSpec when it runs
- * @param delay it begins up to this much later, so that many controllers do not begin at once
- * @param deadline it is ended after this long
- * @param runner who it runs as
- * @param credentials files that the run may read, whoever owns them: keys and passphrases
- * @param agentSocket of an SSH agent that holds the keys
- * @param stateDirectories what it may write to below {@code /var/lib}: {@code holdfast-schedule}, and directories in that
- * @param writable further directories that it writes reports to
+ * @param javaHome the JDK to use, in case the launcher would find another
+ * @param arguments the arguments of {@code holdfast scan}, such as {@code -i /etc/holdfast/inventory.yml}
+ * @param timerSpec when the scan runs
+ * @param delay the maximum random start delay, so that controllers do not all start at once
+ * @param deadline the time limit
+ * @param runner the user that runs the scan
+ * @param credentials keys and passphrases that the scan may read regardless of their owner
+ * @param agentSocket the socket of an SSH agent that holds the keys
+ * @param stateDirectories the writable directories below {@code /var/lib}: {@code holdfast-schedule} and its
+ *     subdirectories
+ * @param writable additional directories for reports
  */
 public record Schedule(
         String name,
@@ -39,21 +40,25 @@ public record Schedule(
         List<Path> stateDirectories,
         List<Path> writable) {
 
-    /** Where systemd keeps what services remember (systemd.exec(5), StateDirectory=). */
+    /** Where systemd stores service state (systemd.exec(5), StateDirectory=). */
     public static final Path STATE = Path.of("/var/lib");
 
-    /** Where schedules keep their history and their reports. */
+    /** Where schedules store their history and reports. */
     public static final Path OWN_STATE = STATE.resolve("holdfast-schedule");
 
     /**
-     * Where a fix keeps root's rollback on a node. The first schedules had their state here too: systemd then gave all of
-     * it to the service's user, and no fix could trust it any more.
+     * Where a fix stores its root-owned rollback data on a node. Early versions stored schedule state here too, which
+     * made systemd hand the directory to the service's user, so that fixes could no longer trust it.
      */
     public static final Path FIXES = STATE.resolve("holdfast");
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,40}");
 
-    /** @throws IllegalArgumentException for a name or a path that a unit cannot have */
+    /**
+     * Validates the arguments.
+     *
+     * @throws IllegalArgumentException for a name or path that is invalid in a unit
+     */
     public Schedule {
         valid(name);
         arguments = List.copyOf(arguments);
@@ -61,47 +66,49 @@ public record Schedule(
         writable = List.copyOf(writable);
         stateDirectories = List.copyOf(stateDirectories);
         absolute("the program", program);
-        javaHome.ifPresent(home -> absolute("the JDK", home));
+        javaHome.ifPresent(home -> absolute("the JDK directory", home));
         stateDirectories.forEach(directory -> {
             if (directory.isAbsolute() || !STATE.resolve(directory).startsWith(OWN_STATE)) {
                 throw new IllegalArgumentException("%s is not below %s".formatted(directory, OWN_STATE));
             }
-            absolute("a directory of the state", STATE.resolve(directory));
+            absolute("a state directory", STATE.resolve(directory));
         });
-        agentSocket.ifPresent(socket -> absolute("the agent's socket", socket));
-        writable.forEach(directory -> absolute("a directory for reports", directory));
+        agentSocket.ifPresent(socket -> absolute("the SSH agent socket", socket));
+        writable.forEach(directory -> absolute("a report directory", directory));
         if (delay.isNegative() || !deadline.isPositive()) {
-            throw new IllegalArgumentException("a delay is not negative, and a deadline is positive");
+            throw new IllegalArgumentException(
+                    "the delay must not be negative, and the time limit must be greater than zero");
         }
     }
 
-    /** Who runs it. */
+    /** The user that runs the scan. */
     public sealed interface Runner {
 
-        /** A user that exists only while it runs (systemd.exec(5), DynamicUser=). */
+        /** A user that exists only during the scan (systemd.exec(5), DynamicUser=). */
         record Dynamic() implements Runner {}
 
-        /** A user that there is. */
+        /** An existing user. */
         record Named(UserName user) implements Runner {}
 
-        /** The user whose own service manager has the units. */
+        /** The user whose service manager owns the units. */
         record Self() implements Runner {}
     }
 
     /**
-     * A file that systemd hands to the run alone, as {@code $CREDENTIALS_DIRECTORY/ID} (systemd.exec(5)).
+     * A file that systemd passes only to the scan, as {@code $CREDENTIALS_DIRECTORY/ID} (systemd.exec(5)).
      *
-     * @param id what the run calls it
-     * @param file where it is
-     * @param encrypted whether it was made by {@code systemd-creds encrypt}
+     * @param id the credential name
+     * @param file the source file
+     * @param encrypted whether it was created by {@code systemd-creds encrypt}
      */
     public record Credential(String id, Path file, boolean encrypted) {
         public Credential {
             if (!id.matches("[a-z0-9][a-z0-9._-]{0,60}")) {
                 throw new IllegalArgumentException(
-                        "a credential is called by lower-case letters, digits, dots, hyphens; not '%s'".formatted(id));
+                        "a credential name must contain only lowercase letters, digits, dots and hyphens, not '%s'"
+                                .formatted(id));
             }
-            absolute("a credential", file);
+            absolute("a credential file", file);
         }
     }
 
@@ -115,25 +122,25 @@ public record Schedule(
         return timer(name);
     }
 
-    /** The service's unit of the schedule with this name. */
+    /** Returns the service unit name for a schedule. */
     public static String service(String name) {
         return "holdfast-%s.service".formatted(valid(name));
     }
 
-    /** The timer's unit of the schedule with this name. */
+    /** Returns the timer unit name for a schedule. */
     public static String timer(String name) {
         return "holdfast-%s.timer".formatted(valid(name));
     }
 
     /**
-     * A name that a schedule can have.
+     * Returns the name if it is a valid schedule name.
      *
-     * @throws IllegalArgumentException for any other
+     * @throws IllegalArgumentException if it is not
      */
     public static String valid(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "the name of a schedule has up to 41 lower-case letters, digits and hyphens; not '%s'"
+                    "a schedule name must consist of at most 41 lowercase letters, digits and hyphens, not '%s'"
                             .formatted(Clean.line(name, 80)));
         }
         return name;
@@ -142,7 +149,8 @@ public record Schedule(
     private static void absolute(String what, Path path) {
         if (!path.isAbsolute() || !path.toString().matches("/[A-Za-z0-9_./@+-]*")) {
             throw new IllegalArgumentException(
-                    "%s has to be an absolute path of letters, digits and _./@+-; not '%s'".formatted(what, path));
+                    "%s must be an absolute path containing only letters, digits and _./@+-, not '%s'"
+                            .formatted(what, path));
         }
     }
 }

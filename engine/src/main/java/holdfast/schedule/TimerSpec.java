@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How often a scan runs, by the clock of the machine that it runs on. */
+/** When a scan runs, in the local time of the machine that runs it. */
 public sealed interface TimerSpec {
 
     /** Every hour at this minute. */
@@ -18,7 +18,7 @@ public sealed interface TimerSpec {
         }
     }
 
-    /** Every day at this time of the controller's zone. */
+    /** Every day at this time in the controller's time zone. */
     record Daily(int hour, int minute) implements TimerSpec {
         public Daily {
             within("hour", hour, 23);
@@ -42,20 +42,20 @@ public sealed interface TimerSpec {
         }
     }
 
-    /** Any other that systemd understands; crontab(5) cannot say it. */
+    /** Any other systemd calendar event, which crontab(5) cannot express. */
     record Other(CalendarEvent event) implements TimerSpec {}
 
     private static void within(String what, int value, int most) {
         if (value < 0 || value > most) {
-            throw new IllegalArgumentException("%s %d is not from 0 to %d".formatted(what, value, most));
+            throw new IllegalArgumentException("%s %d is out of range (0 to %d)".formatted(what, value, most));
         }
     }
 
     /**
-     * What somebody wrote: {@code hourly}, {@code daily}, {@code weekly} and {@code monthly} as systemd.time(7) has them,
-     * {@code 04:30} for every day, {@code Mon 04:30} for every week, or another calendar event.
+     * Parses {@code hourly}, {@code daily}, {@code weekly} and {@code monthly} as in systemd.time(7), {@code 04:30} for
+     * every day, {@code Mon 04:30} for every week, or any other calendar event.
      *
-     * @throws IllegalArgumentException for what cannot be a time
+     * @throws IllegalArgumentException for an invalid time
      */
     static TimerSpec of(String text) {
         String stripped = text.strip();
@@ -73,7 +73,7 @@ public sealed interface TimerSpec {
                 return new Monthly(0, 0);
             }
             default -> {
-                // A time of the day, or an expression.
+                // A time of day, or an expression.
             }
         }
         Matcher time = Patterns.TIME.matcher(stripped);
@@ -86,7 +86,7 @@ public sealed interface TimerSpec {
         return day == null ? new Daily(hour, minute) : new Weekly(Patterns.day(day), hour, minute);
     }
 
-    /** What {@link #of} reads. */
+    /** The patterns that {@link #of} parses. */
     final class Patterns {
         private static final Pattern TIME = Pattern.compile(
                 "(?:(?<day>mon|tue|wed|thu|fri|sat|sun)(?:[a-z]{3,6})? +)?(?:\\*-\\*-\\* +)?"
@@ -101,11 +101,11 @@ public sealed interface TimerSpec {
                     return day;
                 }
             }
-            throw new IllegalArgumentException("no day begins with " + begin);
+            throw new IllegalArgumentException("unknown weekday: " + begin);
         }
     }
 
-    /** As a timer of systemd has it. */
+    /** Returns the systemd calendar event. */
     default CalendarEvent event() {
         return switch (this) {
             case Hourly(int minute) -> new CalendarEvent("*-*-* *:%02d:00".formatted(minute));
@@ -118,7 +118,7 @@ public sealed interface TimerSpec {
         };
     }
 
-    /** The five fields of crontab(5); empty where they cannot say it. */
+    /** Returns the five crontab(5) fields; empty if cron cannot express this time. */
     default Optional<String> cron() {
         return switch (this) {
             case Hourly(int minute) -> Optional.of("%d * * * *".formatted(minute));

@@ -4,11 +4,13 @@ import holdfast.text.Digests;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A unit's file: whether it is ours, and as we wrote it. Its last line has the digest of all lines before. */
+/**
+ * Whether a unit file was written by holdfast and is unmodified. Its last line holds the digest of all preceding lines.
+ */
 public enum UnitFile {
-    /** As holdfast wrote it. */
+    /** Written by holdfast and unmodified. */
     OURS,
-    /** Written by holdfast, and changed by somebody else. */
+    /** Written by holdfast and modified since. */
     CHANGED,
     /** Not written by holdfast. */
     FOREIGN;
@@ -16,12 +18,12 @@ public enum UnitFile {
     private static final String BEGIN = "# Written by holdfast: ";
     private static final Pattern SEAL = Pattern.compile("# holdfast sha256 ([0-9a-f]{64})\n\\z");
 
-    /** The text with its digest below. */
+    /** Appends the digest line. */
     static String sealed(String text) {
         return text + "# holdfast sha256 %s\n".formatted(Digests.sha256(text));
     }
 
-    /** What this text is. */
+    /** Classifies the contents of a unit file. */
     public static UnitFile of(String text) {
         if (!text.startsWith(BEGIN)) {
             return FOREIGN;

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The texts that make a schedule: systemd's units and a line of cron. */
+/** Renders a schedule as systemd units or a crontab entry. */
 public final class Units {
 
     private static final String SERVICE = "schedule/scan.service";
@@ -25,22 +25,26 @@ public final class Units {
     private static final Pattern FORMER_DIRECTORY = Pattern.compile("\\bholdfast\\b(?!-)");
 
     private static final Pattern FORMER_HOME = Pattern.compile("%S/holdfast(?![\\w-])");
-    /** At the beginning of a path, which may stand behind an equals sign. */
+    /** Matches at the start of a path, which may follow an equals sign. */
     private static final Pattern BELOW_FIXES = Pattern.compile("(?<![\\w./-])" + Pattern.quote(Schedule.FIXES + "/"));
 
     private static final Word NONE = new Word("-");
 
     private final Templates templates;
 
-    /** @param templates those of the program; a user's own do not replace these */
+    /**
+     * Creates the renderer.
+     *
+     * @param templates the built-in templates; custom templates cannot override these
+     */
     public Units(Templates templates) {
         this.templates = templates;
     }
 
-    /** A text that was validated when its schedule was made. */
+    /** Text that was validated when its schedule was created. */
     private record Word(String text) implements Printable {}
 
-    /** The values of the service's template. */
+    /** The model of the service template. */
     record Service(
             Word name,
             Word program,
@@ -59,10 +63,10 @@ public final class Units {
             List<Word> stateDirectories,
             List<Word> writable) {}
 
-    /** The values of the timer's template. */
+    /** The model of the timer template. */
     record Timer(Word name, CalendarEvent event, long delaySeconds) {}
 
-    /** The service, hardened as far as Java allows; sealed. */
+    /** Returns the service unit with its digest, hardened as far as Java allows. */
     public String service(Schedule schedule) {
         Optional<UserName> named = schedule.runner() instanceof Schedule.Runner.Named(UserName user)
                 ? Optional.of(user)
@@ -89,7 +93,7 @@ public final class Units {
                         schedule.writable().stream().map(Units::word).toList())));
     }
 
-    /** The timer; sealed. */
+    /** Returns the timer unit with its digest. */
     public String timer(Schedule schedule) {
         return UnitFile.sealed(templates.render(
                 TIMER,
@@ -100,23 +104,24 @@ public final class Units {
     }
 
     /**
-     * Lines for a user's crontab(5), where a percent sign stands for a line break unless it is escaped. flock(1) keeps two
-     * runs apart and timeout(1) ends one; the delay is drawn anew for each run, from od(1), since /bin/sh has no random
-     * numbers. Output is dropped and errors are left to cron, which mails them.
+     * Returns an entry for a user's crontab(5), where an unescaped percent sign means a newline. flock(1) prevents
+     * overlapping runs and timeout(1) enforces the time limit. The random delay comes from od(1) on each run, since
+     * /bin/sh has no random numbers. Standard output is discarded; cron mails any errors.
      *
-     * @throws IllegalArgumentException for what cron cannot do: times of systemd's own, credentials, some arguments
+     * @throws IllegalArgumentException for what cron does not support: systemd-only times, credentials, and some
+     *     arguments
      */
     public String cron(Schedule schedule) {
         String when = schedule.timerSpec()
                 .cron()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "cron has no '%s': take hourly, daily, weekly, monthly, HH:MM or DAY HH:MM"
+                        "cron does not support the schedule '%s'; use hourly, daily, weekly, monthly, HH:MM or DAY HH:MM"
                                 .formatted(schedule.timerSpec().event().text())));
         if (!schedule.credentials().isEmpty()
                 || schedule.arguments().stream()
                         .anyMatch(argument -> argument.credential().isPresent())) {
             throw new IllegalArgumentException(
-                    "cron knows no credentials: use systemd's timer, or keys in files that only the crontab's user can read");
+                    "cron does not support credentials; use a systemd timer, or key files that only the crontab's user can read");
         }
         schedule.arguments().stream()
                 .map(UnitArgument::before)
@@ -124,7 +129,8 @@ public final class Units {
                 .findFirst()
                 .ifPresent(argument -> {
                     throw new IllegalArgumentException(
-                            "cron cannot hold a backslash before a percent sign: " + Clean.line(argument, 200));
+                            "a crontab entry cannot contain a backslash before a percent sign: "
+                                    + Clean.line(argument, 200));
                 });
         long delay = schedule.delay().toSeconds();
         List<String> words = new ArrayList<>();
@@ -144,9 +150,9 @@ public final class Units {
         schedule.arguments().forEach(argument -> words.add(shell(argument.before())));
         words.add(">/dev/null");
         return """
-                # Written by holdfast schedule print: a line for the crontab of the user that scans (crontab -e).
-                # It begins up to %d s late; while one run goes on, the next one is left out; it is ended after %d s.
-                # Exit code 1 is a finding, 2 and 3 are failures of the scan; cron tells nobody: give the scan --notify.
+                # Written by holdfast schedule print. Add this entry to the crontab of the scanning user (crontab -e).
+                # The scan starts up to %d s late, is skipped if the previous one is still running, and times out after %d s.
+                # Exit code 1 means findings; 2 and 3 mean that the scan failed. cron ignores exit codes, so use --notify.
                 %s %s
                 """.formatted(
                         delay,
@@ -155,7 +161,7 @@ public final class Units {
                         String.join(" ", words).replace("%", "\\%"));
     }
 
-    /** Below {@link Schedule#FIXES} a service cannot write: it finds the same name in its own state. */
+    /** Maps a path below {@link Schedule#FIXES}, where a service cannot write, to the schedule's state directory. */
     public static Path inOwnState(Path file) {
         return Path.of(inOwnState(file.toString()));
     }
@@ -164,7 +170,7 @@ public final class Units {
         return BELOW_FIXES.matcher(argument).replaceAll(Matcher.quoteReplacement(Schedule.OWN_STATE + "/"));
     }
 
-    /** A service that was written when schedules had their state in {@link Schedule#FIXES}, led to where it is now. */
+    /** Updates a service unit that still stores its state in {@link Schedule#FIXES} to the current directory. */
     public static String moved(String service) {
         String moved = SEAL.matcher(service)
                 .replaceFirst("")

@@ -1,4 +1,4 @@
-/** Scans by the clock: what is scheduled, and the texts of the units that do it; pure. */
+/** Scheduled scans: the schedule model and its unit files. Has no side effects. */
 @NullMarked
 package holdfast.schedule;
 

@@ -1,4 +1,4 @@
-# Written by holdfast: holdfast schedule remove takes it away, holdfast schedule print shows it.
+# Written by holdfast: use 'holdfast schedule remove' to remove it, 'holdfast schedule print' to show it.
 [Unit]
 Description=holdfast scan (${name})
 Documentation=man:systemd.exec(5)
@@ -8,11 +8,11 @@ After=network-online.target time-sync.target
 </#if>
 
 [Service]
-# While one runs, a second start waits for the same one: there is one run at a time.
+# Only one scan runs at a time: starting the service again waits for the running scan.
 Type=oneshot
 ExecStart=${program} scan<#list arguments as argument> ${argument}</#list>
-# 1: something fails the policy; the reports and notices say what. Everything else is a failure of the scan: 2 a mistake in
-# its command line or files, 3 a node or check that could not be told (whoever is not watched must not look healthy).
+# Exit code 1 means findings; see the reports and notifications. Higher codes fail the unit: 2 is invalid arguments or
+# files, 3 an unreachable node or unknown result (an unchecked node must not look healthy).
 SuccessExitStatus=1
 TimeoutStartSec=${deadlineSeconds}
 Nice=5
@@ -35,7 +35,7 @@ LoadCredentialEncrypted=${credential}
 <#if named>
 User=${user}
 <#else>
-# One name for all schedules, so that they share a history.
+# All schedules use the same user name so that they share a history.
 DynamicUser=yes
 User=holdfast
 Environment=HOME=%S/holdfast-schedule
@@ -46,7 +46,7 @@ Environment=XDG_STATE_HOME=%S
 <#list writable as directory>
 ReadWritePaths=${directory}
 </#list>
-# No file but these can be written, and what is written others cannot read unless holdfast opens it to them.
+# Only the directories above are writable, and new files are private unless holdfast sets another mode.
 UMask=0077
 ProtectSystem=strict
 ProtectHome=read-only
@@ -73,9 +73,9 @@ SystemCallArchitectures=native
 SystemCallFilter=@system-service
 SystemCallFilter=~@privileged @resources
 SystemCallErrorNumber=EPERM
-# Java compiles while it runs: MemoryDenyWriteExecute would end it.
+# MemoryDenyWriteExecute is not set because it breaks Java's JIT compiler.
 <#else>
-# A user's own manager may not restrict what root's may; these cost no privileges.
+# A user manager cannot apply all sandboxing options; these require no privileges.
 UMask=0077
 RestrictRealtime=yes
 RestrictSUIDSGID=yes

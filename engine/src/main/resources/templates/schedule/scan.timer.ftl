@@ -1,15 +1,15 @@
-# Written by holdfast: holdfast schedule remove takes it away, holdfast schedule print shows it.
+# Written by holdfast: use 'holdfast schedule remove' to remove it, 'holdfast schedule print' to show it.
 [Unit]
-Description=holdfast scan (${name}), by the clock
+Description=Scheduled holdfast scan (${name})
 Documentation=man:systemd.timer(5)
 
 [Timer]
 OnCalendar=${event}
-# Each controller has a delay of its own, and keeps it.
+# Each controller gets its own fixed random delay.
 RandomizedDelaySec=${delaySeconds}
 FixedRandomDelay=yes
 AccuracySec=1min
-# What was missed while the machine was off is made up for once.
+# Run once to catch up if a scan was missed while the machine was off.
 Persistent=yes
 
 [Install]

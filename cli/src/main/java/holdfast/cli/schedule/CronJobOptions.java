@@ -13,38 +13,38 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What only a CronJob of Kubernetes needs. */
+/** The options that apply only to a Kubernetes CronJob. */
 final class CronJobOptions {
 
-    @Option(names = "--image", paramLabel = "IMAGE", description = "kubernetes: your image with holdfast in it")
+    @Option(names = "--image", paramLabel = "IMAGE", description = "Kubernetes: container image that includes holdfast")
     @Nullable
     private String image;
 
     @Option(
             names = "--image-program",
             paramLabel = "FILE",
-            description = "kubernetes: holdfast's launcher in the image (default: ${DEFAULT-VALUE})")
+            description = "Kubernetes: path of the holdfast launcher in the image (default: ${DEFAULT-VALUE})")
     private Path program = Path.of("/opt/holdfast/holdfast");
 
     /**
-     * The manifest.
+     * Returns the manifest.
      *
-     * @throws UsageError for what a pod cannot have
-     * @throws IllegalArgumentException for names that Kubernetes cannot have
+     * @throws UsageError for features that a pod does not support
+     * @throws IllegalArgumentException for names that are invalid in Kubernetes
      */
     String yaml(ScheduleOptions.Planned planned) {
         if (image == null) {
-            throw new UsageError("there is no published image: name yours with --image");
+            throw new UsageError("--image is required because holdfast has no published image");
         }
         Schedule schedule = planned.schedule();
         if (schedule.agentSocket().isPresent()) {
-            throw new UsageError("a pod has no ssh agent: hand the key over as a credential");
+            throw new UsageError("a pod has no SSH agent; pass the key with --credential");
         }
         Map<String, Path> configuration = new LinkedHashMap<>();
         Map<String, Path> secrets = new LinkedHashMap<>();
         for (Schedule.Credential credential : schedule.credentials()) {
             if (credential.encrypted()) {
-                throw new UsageError("only systemd opens an encrypted credential: give %s to Kubernetes as --credential"
+                throw new UsageError("encrypted credentials require systemd; for Kubernetes, pass %s with --credential"
                         .formatted(credential.id()));
             }
             put(secrets, credential.id(), credential.file());
@@ -77,12 +77,12 @@ final class CronJobOptions {
                 .yaml();
     }
 
-    /** An inventory that has all its variables in it. */
+    /** Requires an inventory file that contains all its variables. */
     private static Path alone(Path file) {
         for (String beside : List.of("group_vars", "host_vars")) {
             if (Files.isDirectory(file.resolveSibling(beside))) {
                 throw new UsageError(
-                        "%s has %s beside it, which a ConfigMap cannot hold: write all of it into one file, ansible-inventory -i %s --list --yaml > fleet.yml, and name that"
+                        "%s uses a %s directory, which a ConfigMap cannot hold; export the inventory to a single file and use that: ansible-inventory -i %s --list --yaml > fleet.yml"
                                 .formatted(file, beside, file));
             }
         }
@@ -92,7 +92,7 @@ final class CronJobOptions {
     private static String key(Map<String, Path> files, Path file) {
         if (Files.isDirectory(file)) {
             throw new UsageError(
-                    "%s is a directory, which a ConfigMap cannot hold: name its files one by one".formatted(file));
+                    "%s is a directory, which a ConfigMap cannot hold; specify its files individually".formatted(file));
         }
         String key = name(file);
         put(files, key, file);
@@ -102,7 +102,8 @@ final class CronJobOptions {
     private static void put(Map<String, Path> files, String key, Path file) {
         Path other = files.putIfAbsent(key, file);
         if (other != null && !other.equals(file)) {
-            throw new UsageError("%s and %s would have the same name in the pod: rename one".formatted(other, file));
+            throw new UsageError(
+                    "%s and %s would have the same name in the pod; rename one of them".formatted(other, file));
         }
     }
 

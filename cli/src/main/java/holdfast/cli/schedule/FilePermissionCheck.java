@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Somebody who will read and write files later, and is judged by their modes now. Access lists are seen as the mode shows
- * them.
+ * Predicts from file modes whether a user will be able to read and write files. ACLs are considered only as far as the
+ * mode reflects them.
  *
- * @param who for messages
- * @param user the number of the account; -1 for one that owns nothing
- * @param groups the numbers of its groups
+ * @param who the user's description, for messages
+ * @param user the UID, or -1 for a user that owns nothing
+ * @param groups the user's GIDs
  */
 record FilePermissionCheck(String who, int user, Set<Integer> groups) {
 
@@ -26,32 +26,33 @@ record FilePermissionCheck(String who, int user, Set<Integer> groups) {
         groups = Set.copyOf(groups);
     }
 
-    /** Somebody who owns nothing and is in no group. */
+    /** Returns a check for a user that owns nothing and is in no group. */
     static FilePermissionCheck nobody(String who) {
         return new FilePermissionCheck(who, -1, Set.of());
     }
 
-    /** What keeps this one from reading a file; of a directory, from listing it. */
+    /** Returns why the user cannot read a file or list a directory, if so. */
     Optional<String> reading(Path file) {
         try {
             if (!Files.exists(file)) {
-                return Optional.of("%s is not there".formatted(file));
+                return Optional.of("%s does not exist".formatted(file));
             }
             Path real = file.toRealPath();
             return entering(real)
                     .or(() -> denied(real, Files.isDirectory(real) ? READ | ENTER : READ)
-                            ? Optional.of("%s cannot be read by %s: check its owner and mode".formatted(file, who))
+                            ? Optional.of(
+                                    "%s is not readable by %s; check its owner and permissions".formatted(file, who))
                             : Optional.empty());
         } catch (IOException e) {
-            return Optional.of("%s cannot be looked at: %s".formatted(file, e));
+            return Optional.of("cannot access %s: %s".formatted(file, e));
         }
     }
 
-    /** What keeps this one from making files in a directory. */
+    /** Returns why the user cannot create files in a directory, if so. */
     Optional<String> writingIn(Path directory) {
         try {
             if (!Files.isDirectory(directory)) {
-                return Optional.of("there is no directory %s: make it first".formatted(directory));
+                return Optional.of("directory %s does not exist; create it first".formatted(directory));
             }
             Path real = directory.toRealPath();
             return entering(real)
@@ -59,14 +60,15 @@ record FilePermissionCheck(String who, int user, Set<Integer> groups) {
                             ? Optional.of("%s cannot write to the directory %s".formatted(who, directory))
                             : Optional.empty());
         } catch (IOException e) {
-            return Optional.of("%s cannot be looked at: %s".formatted(directory, e));
+            return Optional.of("cannot access %s: %s".formatted(directory, e));
         }
     }
 
     private Optional<String> entering(Path real) {
         for (Path at = real.getParent(); at != null; at = at.getParent()) {
             if (denied(at, ENTER)) {
-                return Optional.of("%s cannot be reached by %s: the directory %s is closed".formatted(real, who, at));
+                return Optional.of(
+                        "%s is not accessible to %s: no execute permission on directory %s".formatted(real, who, at));
             }
         }
         return Optional.empty();
@@ -86,7 +88,7 @@ record FilePermissionCheck(String who, int user, Set<Integer> groups) {
             }
             return (bits & wanted) != wanted;
         } catch (IOException | UnsupportedOperationException e) {
-            // Who may not look at it cannot say that somebody else may not.
+            // If we cannot inspect the file, we cannot conclude that the other user is denied.
             return false;
         }
     }

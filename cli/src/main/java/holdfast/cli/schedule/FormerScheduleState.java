@@ -20,17 +20,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The state that schedules once had in the directory of fixes: as long as it is there, it belongs to the service's user,
- * and a fix of this machine trusts nothing in it. It is moved to where schedules have their own, and what fixes keep for a
- * rollback becomes root's again.
+ * Migrates the schedule state that older versions stored in the fix state directory. While it is there, the directory
+ * belongs to the service's user, so fixes on this machine cannot trust it. The migration moves the state to the
+ * schedule directory and returns the rollback data to root.
  *
- * @param lib where systemd keeps the state of services
+ * @param lib systemd's state directory for services
  */
 record FormerScheduleState(Path lib) {
 
     private static final String STORE = "history.db";
 
-    /** What a fix leaves: its runs, by their ids, and its lock. */
+    /** The entries that fixes create: run directories and the lock. */
     private static final Pattern OF_FIXES = Pattern.compile("\\d{8}T\\d{6}Z-[0-9a-f]{6}(-cluster)?|lock|\\.taking");
 
     private static final String HEADS = "history-heads";
@@ -49,7 +49,7 @@ record FormerScheduleState(Path lib) {
         return lib.resolve(Schedule.STATE.relativize(Schedule.OWN_STATE));
     }
 
-    /** Whether a unit of systemd has made it: for a user that exists only while it runs, it is a link. */
+    /** Whether a systemd unit created the directory. For a dynamic user it is a symbolic link. */
     boolean isThere() {
         Path fixes = fixes();
         return there(note())
@@ -59,10 +59,10 @@ record FormerScheduleState(Path lib) {
     }
 
     /**
-     * The services that still use it, as they are to be.
+     * Returns the updated contents of the services that still use the old directory.
      *
-     * @param replaced files that are written anew anyway
-     * @throws UsageError when one was changed by hand: nothing was moved then
+     * @param replaced the files that are being rewritten anyway
+     * @throws UsageError if one was edited manually, in which case nothing is moved
      */
     static Map<Path, String> services(Systemd systemd, Set<Path> replaced) throws IOException {
         Map<Path, String> services = new LinkedHashMap<>();
@@ -75,7 +75,7 @@ record FormerScheduleState(Path lib) {
             }
             if (UnitFile.of(text) != UnitFile.OURS) {
                 throw new UsageError(
-                        "%s was changed by somebody, and its history has to leave %s, which belongs to fixes of this machine: set StateDirectory=holdfast-schedule there; nothing was installed"
+                        "%s was edited manually, and its history must move out of %s, which is reserved for fixes; set StateDirectory=holdfast-schedule in the unit; nothing was installed"
                                 .formatted(file, Schedule.FIXES));
             }
             services.put(file, Units.moved(text));
@@ -84,8 +84,8 @@ record FormerScheduleState(Path lib) {
     }
 
     /**
-     * Moves everything; no service may run meanwhile. What is to be moved is noted first and each step can be done again, so
-     * that the next install ends what was cut off.
+     * Moves the state. No service may run meanwhile. The move is recorded first and each step is idempotent, so the
+     * next install completes an interrupted migration.
      */
     void move() throws IOException, StoreException {
         Path fixes = fixes();
@@ -118,31 +118,31 @@ record FormerScheduleState(Path lib) {
                 ownedLike(fixes, entry);
                 Files.move(entry, back);
             } else if (!name.startsWith(STORE) && !OF_HISTORY.contains(name) && !there(back)) {
-                // Whoever fetches a report as root still finds it.
+                // Keep reports available to root at their old paths.
                 Files.createSymbolicLink(back, own.resolve(name));
             }
         }
         Store.moved(fixes.resolve(STORE), own.resolve(STORE), own);
         if (there(moved.resolve(HEADS))) {
-            // systemd gives a directory to its user, and what is in it only where the directory was somebody else's.
+            // systemd changes the owner of a directory's contents only if the directory itself had another owner.
             ownedLike(moved, moved.resolve(HEADS));
         }
         Files.delete(note());
     }
 
-    /** The directory that is moved, also when somebody began with that. */
+    /** Returns the directory to move, resuming an interrupted migration if there is one. */
     private Path begin() throws IOException {
         if (there(note())) {
             return Path.of(Files.readString(note()).strip());
         }
         Path real = fixes().toRealPath();
         if (Files.isDirectory(own(), LinkOption.NOFOLLOW_LINKS) && isEmpty(own())) {
-            // Made for a user of its own before the first install.
+            // The directory was created for a dedicated user before the first install.
             Files.delete(own());
         }
         if (there(own()) || there(real.resolveSibling(own().getFileName()))) {
             throw new UsageError(
-                    "schedules have a history in %s and another in %s: move one of them away; nothing was installed"
+                    "found schedule histories in both %s and %s; move one of them elsewhere; nothing was installed"
                             .formatted(fixes(), own()));
         }
         Path part = lib.resolve(note().getFileName() + ".part");

@@ -40,8 +40,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /**
- * The arguments of a scan that nobody watches: understood as {@code scan} would, with files that can be found from any
- * directory, and without anything that somebody would have to type.
+ * The arguments of an unattended scan: parsed like those of {@code scan}, with absolute paths, and without anything
+ * that would prompt.
  */
 record ScanArguments(List<ScanArguments.Word> words) {
 
@@ -52,57 +52,58 @@ record ScanArguments(List<ScanArguments.Word> words) {
         words = List.copyOf(words);
     }
 
-    /** What a file is to the scan. */
+    /** How the scan uses a file. */
     enum FileUse {
-        /** It is read, and holds no secret. */
+        /** An input without secrets. */
         CONFIGURATION,
-        /** The same, with group_vars and host_vars that may stand beside it. */
+        /** An input without secrets that may have group_vars and host_vars next to it. */
         INVENTORY,
-        /** It is read, and nobody else should. */
+        /** An input that no other user should read. */
         SECRET,
-        /** It is written. */
+        /** An output. */
         REPORT,
-        /** The history, which is read and written. */
+        /** The history database, which is read and written. */
         STORE
     }
 
-    /** One word of the command line. */
+    /** One command-line argument. */
     sealed interface Word {
 
-        /** As it is. */
+        /** A literal argument. */
         record Text(String text) implements Word {}
 
-        /** The absolute path of a file, with what stands before it, such as {@code html=}. */
+        /** An absolute file path with a prefix, such as {@code html=}. */
         record Named(FileUse use, String before, Path file) implements Word {}
 
-        /** The path of a credential, with what stands before it. */
+        /** A credential path with a prefix. */
         record Credential(String before, String id) implements Word {}
     }
 
     /**
-     * Understands the words behind {@code --}.
+     * Parses the arguments after {@code --}.
      *
-     * @throws UsageError for what {@code scan} would not understand either, and for what nobody is there to answer
+     * @throws UsageError if {@code scan} would reject them or they would cause a prompt
      */
     static ScanArguments of(Environment environment, List<String> given) {
         List<String> words =
                 !given.isEmpty() && given.getFirst().equals("scan") ? given.subList(1, given.size()) : given;
         if (words.isEmpty()) {
             throw new UsageError(
-                    "what shall be scanned? Put the arguments of holdfast scan behind --, such as: -- -i /etc/holdfast/fleet.yml");
+                    "missing scan arguments; add them after --, for example: -- -i /etc/holdfast/fleet.yml");
         }
         ParseResult parsed = parse(environment, words);
         if (parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested()) {
-            throw new UsageError("--help and --version are no scan; put the help of schedule before --");
+            throw new UsageError(
+                    "a scan with --help or --version cannot be scheduled; for help on schedule, put --help before --");
         }
         List<Word> all = new ArrayList<>();
         for (OptionSpec option : new LinkedHashSet<>(parsed.matchedOptions())) {
             add(all, option);
         }
-        // The configuration that Ansible finds here may be another one where the timer runs.
+        // The timer might find a different Ansible configuration than the one found here.
         InventoryOptions inventory = mixin(parsed, "inventory", InventoryOptions.class);
         AnsibleOptions ansible = inventory.ansible;
-        // A timer has no settings of its user's: what is in force now is written down.
+        // A timer does not read the user's settings, so make the effective ones explicit.
         Settings settings = Settings.ofProcess();
         List<Key> wanted = new ArrayList<>(List.of(Key.POLICY, Key.SSH_CONFIG, Key.FORKS));
         if (parsed.hasMatchedOption(Key.NOTIFY.option())
@@ -124,13 +125,13 @@ record ScanArguments(List<ScanArguments.Word> words) {
         Optional<Setting> named = inventory.inventory(settings);
         if (named.isPresent() && !named.get().trusted()) {
             throw new UsageError(
-                    "%s names the inventory, and is not trusted: name it with -i behind --, or trust the directory in config.yml"
+                    "the inventory is set in %s, which is not trusted; specify it with -i after --, or trust the directory in config.yml"
                             .formatted(named.get().source()));
         }
         if (named.isPresent()) {
             add(all, parsed, named.get());
         } else if (inventory.sources.isEmpty()) {
-            // ANSIBLE_INVENTORY is not set there.
+            // ANSIBLE_INVENTORY is not set for the timer.
             ansible.configuration().inventory().forEach(source -> {
                 all.add(new Word.Text("-i"));
                 all.add(file(FileUse.INVENTORY, "", source));
@@ -153,7 +154,10 @@ record ScanArguments(List<ScanArguments.Word> words) {
         }
     }
 
-    /** One letter where there is one, else the name that help has: of several long ones the shorter is another program's. */
+    /**
+     * Returns the one-letter name if there is one, else the name shown in the help. Shorter long names are aliases from
+     * other tools.
+     */
     private static String name(OptionSpec option) {
         return option.shortestName().startsWith("--") ? option.longestName() : option.shortestName();
     }
@@ -165,8 +169,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
         try {
             return line.parseArgs(words.toArray(String[]::new));
         } catch (ParameterException e) {
-            throw new UsageError("behind -- are the arguments of holdfast scan, and that would say: "
-                    + Clean.line(Commands.reason(e), 400));
+            throw new UsageError("invalid scan arguments after --: " + Clean.line(Commands.reason(e), 400));
         }
     }
 
@@ -228,9 +231,9 @@ record ScanArguments(List<ScanArguments.Word> words) {
             return file(FileUse.CONFIGURATION, "@", value.substring(1));
         }
         if (RunOptions.SECRET.matcher(value).find()) {
-            // It is not repeated.
+            // Do not echo the value.
             throw new UsageError(
-                    "-e has what looks like a secret, and everybody on this machine can read a unit: put it into a file that only the scan's user can read, and name that with -e @FILE");
+                    "-e appears to contain a secret, but unit files are world-readable; put it in a file that only the scan's user can read, and use -e @FILE");
         }
         return new Word.Text(value);
     }
@@ -241,13 +244,13 @@ record ScanArguments(List<ScanArguments.Word> words) {
         }
         if (value.startsWith("webhook=")) {
             throw new UsageError(
-                    "the address of a webhook is often a secret, and everybody on this machine can read a unit: put it into a file, and name that with --notify webhook=@FILE");
+                    "webhook URLs often contain secrets, and unit files are world-readable; put the URL in a file and use --notify webhook=@FILE");
         }
         if (value.startsWith("command=")) {
             String program = value.substring("command=".length()).strip().split("\\s", 2)[0];
             if (program.contains("/") && !program.startsWith("/")) {
                 throw new UsageError(
-                        "--notify command=%s would be looked for in another directory: write its absolute path"
+                        "--notify command=%s is a relative path, but the scheduled scan runs in another directory; use an absolute path"
                                 .formatted(program));
             }
         }
@@ -261,21 +264,21 @@ record ScanArguments(List<ScanArguments.Word> words) {
         try {
             return new Word.Named(use, before, Path.of(value).toAbsolutePath().normalize());
         } catch (InvalidPathException e) {
-            throw new UsageError("'%s' is no path".formatted(Clean.line(value, 200)));
+            throw new UsageError("'%s' is not a valid path".formatted(Clean.line(value, 200)));
         }
     }
 
-    // ------------------------------------------------------------------ what comes of them
+    // ------------------------------------------------------------------ derived values
 
-    /** For a unit. */
+    /** Returns the arguments for a unit file. */
     List<UnitArgument> forUnit() {
         return mapped(Word.Named::file);
     }
 
     /**
-     * With other names of the files.
+     * Returns the arguments with their file paths mapped.
      *
-     * @throws IllegalArgumentException for a word that no unit can hold
+     * @throws IllegalArgumentException for an argument that a unit cannot contain
      */
     List<UnitArgument> mapped(Function<Word.Named, Path> names) {
         return words.stream()
@@ -287,7 +290,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
                 .toList();
     }
 
-    /** The files that they name. */
+    /** Returns the files that the arguments refer to. */
     List<Word.Named> files() {
         return words.stream()
                 .filter(Word.Named.class::isInstance)
@@ -295,37 +298,37 @@ record ScanArguments(List<ScanArguments.Word> words) {
                 .toList();
     }
 
-    /** Whether an option stands among them. */
+    /** Whether the arguments include an option. */
     boolean has(String option) {
         return words.contains(new Word.Text(option));
     }
 
-    /** Whether there is an ssh configuration of its own. */
+    /** Whether the arguments specify an SSH configuration. */
     boolean hasConfiguration() {
         return has("-F");
     }
 
     /**
-     * Everything that {@code scan} finds wrong before it contacts anything, and what nobody could answer.
+     * Validates the arguments as {@code scan} does before connecting, and rejects any that would prompt.
      *
-     * @param credentials what the service is given
-     * @return what the selected hosts need besides
-     * @throws UsageError with the first mistake
-     * @throws holdfast.problem.ProblemsException with the mistakes in the inventory and the policy
+     * @param credentials the service's credentials
+     * @return the additional requirements of the selected hosts
+     * @throws UsageError for the first error
+     * @throws holdfast.problem.ProblemsException for errors in the inventory and policy
      */
     Needs check(Environment environment, List<Schedule.Credential> credentials) {
         if (has("-k")) {
-            throw new UsageError("-k asks for a password, and nobody is there to answer: use a key");
+            throw new UsageError("a scheduled scan cannot prompt for a password (-k); use an SSH key");
         }
         if (has("-K") && credentials.stream().noneMatch(one -> one.id().equals(Credentials.SUDO_PASSWORD))) {
             throw new UsageError(
-                    "-K asks for sudo's password, and nobody is there to answer: give it as a credential, --encrypted-credential %s=FILE, or use -b with a sudo that asks for none"
+                    "a scheduled scan cannot prompt for the sudo password (-K); pass it with --encrypted-credential %s=FILE, or use -b with passwordless sudo"
                             .formatted(Credentials.SUDO_PASSWORD));
         }
         for (Word word : words) {
             if (word instanceof Word.Credential(String before, String id)
                     && credentials.stream().noneMatch(one -> one.id().equals(id))) {
-                throw new UsageError("%s%%d/%s: there is no credential of that name: add --credential %s=FILE"
+                throw new UsageError("%s%%d/%s: no such credential; add --credential %s=FILE"
                         .formatted(before, Clean.line(id, 60), Clean.line(id, 60)));
             }
         }
@@ -342,7 +345,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
         if (!store.none()) {
             store.address();
         } else if (since.since != null || notify.asked()) {
-            throw new UsageError("--store none keeps nothing, and --since and --notify need the runs before");
+            throw new UsageError("--since and --notify require earlier runs, but --store none disables the history");
         }
         InventoryOptions inventory = mixin(parsed, "inventory", InventoryOptions.class);
         Inventory loaded = inventory.load();
@@ -355,10 +358,10 @@ record ScanArguments(List<ScanArguments.Word> words) {
     }
 
     /**
-     * What a scan needs that its arguments do not name.
+     * Requirements of a scan that its arguments do not mention.
      *
-     * @param files keys and ssh configurations that the inventory or ansible.cfg names
-     * @param variables of the environment, which a timer has not
+     * @param files keys and SSH configurations from the inventory or ansible.cfg
+     * @param variables environment variables, which a timer does not have
      */
     record Needs(List<Path> files, Set<String> variables) {
         Needs {
@@ -375,7 +378,10 @@ record ScanArguments(List<ScanArguments.Word> words) {
                         Path.of(sshArguments.get(i).replaceFirst("^~(?=/)", System.getProperty("user.home", "/"))));
     }
 
-    /** As it can be tried here: credentials are the files that they are made from, or left out where they are encrypted. */
+    /**
+     * Returns the arguments for local validation. Credentials are replaced by their source files, or omitted if
+     * encrypted.
+     */
     private List<String> trial(List<Schedule.Credential> credentials) {
         List<String> trial = new ArrayList<>();
         for (Word word : words) {
@@ -404,6 +410,6 @@ record ScanArguments(List<ScanArguments.Word> words) {
                 .map(CommandLine.Model.CommandSpec::userObject)
                 .filter(type::isInstance)
                 .map(type::cast)
-                .orElseThrow(() -> new IllegalStateException("scan has no options " + name));
+                .orElseThrow(() -> new IllegalStateException("scan has no option group named " + name));
     }
 }

@@ -6,10 +6,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Scans by the clock. */
+/** Groups the commands for scheduled scans. */
 @Command(
         name = "schedule",
-        description = "Scans by the clock: a timer of systemd, a line of cron, or a CronJob of Kubernetes.",
+        description = "Schedule scans with a systemd timer, cron or a Kubernetes CronJob.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         synopsisSubcommandLabel = "COMMAND",
@@ -31,12 +31,13 @@ import picocli.CommandLine.Spec;
 public final class ScheduleCommand implements Runnable {
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Override
     public void run() {
         spec.commandLine().usage(spec.commandLine().getErr());
-        throw new ParameterException(spec.commandLine(), "print, install, status or remove?");
+        throw new ParameterException(
+                spec.commandLine(), "schedule requires a subcommand: print, install, status or remove");
     }
 }

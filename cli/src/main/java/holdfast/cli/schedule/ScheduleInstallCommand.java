@@ -24,18 +24,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Writes the units, switches the timer on, and reads back that it waits. */
+/** Writes the units, enables the timer, and verifies that it is active. */
 @Command(
         name = "install",
-        description = "Installs a timer of systemd that scans.",
+        description = "Install a systemd timer that runs a scan.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
-        exitCodeList = {"0:the timer waits for its time", "2:nothing was installed"},
+        exitCodeList = {"0:the timer is installed and active", "2:nothing was installed"},
         footer = {
             "",
-            "Everything is checked first, the scan's arguments as holdfast scan would. When a step fails, what was there before is put back. Installing again replaces what is there, unless somebody else changed it.",
+            "Everything, including the scan arguments, is validated first. If a step fails, the previous units are restored. Installing again replaces the units unless they were edited manually.",
             "",
             "Examples:",
             "  sudo holdfast schedule install --on-calendar 04:30 --credential ssh-key=/root/.ssh/id_ed25519 \\",
@@ -47,7 +47,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
     @Mixin
     private ScheduleOptions options = new ScheduleOptions();
 
-    @Option(names = "--force", description = "replace units of this name that were changed, or are not ours")
+    @Option(names = "--force", description = "Overwrite units that were edited manually or not written by holdfast")
     private boolean force;
 
     private final Environment environment;
@@ -66,7 +66,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
         List<String> troubles = ScheduleOptions.troubles(planned);
         if (!troubles.isEmpty()) {
             troubles.forEach(trouble -> terminal.err().println("holdfast: " + trouble));
-            throw new UsageError("the scan would fail for what is said above; nothing was installed");
+            throw new UsageError("the scheduled scan would fail because of the errors above; nothing was installed");
         }
         Units units = new Units(new Templates(Units.class.getClassLoader()));
         Map<Path, String> wanted = new LinkedHashMap<>();
@@ -77,8 +77,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
         }
         if (!Files.isWritable(systemd.units())) {
             throw new UsageError(
-                    "%s may not be written to: run this as root, or with --user-unit for a timer of your own"
-                            .formatted(systemd.units()));
+                    "%s is not writable; run as root, or use --user-unit for a user timer".formatted(systemd.units()));
         }
         systemd.require();
         for (Path file : wanted.keySet()) {
@@ -107,28 +106,29 @@ final class ScheduleInstallCommand implements Callable<Integer> {
         }
         Map<String, String> timer = systemd.properties(schedule.timer(), "NextElapseUSecRealtime");
         terminal.out()
-                .println("%s waits; next run: %s"
+                .println("%s is active; next run: %s"
                         .formatted(schedule.timer(), timer.getOrDefault("NextElapseUSecRealtime", "")));
         terminal.out()
-                .println("try it now: systemctl%s start %s; look at it: %s schedule status%s"
+                .println("to run it now: systemctl%s start %s; to check it: %s schedule status%s"
                         .formatted(
                                 options.own ? " --user" : "",
                                 schedule.service(),
                                 RunOptions.program(),
                                 options.own ? " --user-unit" : ""));
         if (options.own) {
-            terminal.out().println("it runs while you are logged in; also without you after: loginctl enable-linger");
+            terminal.out()
+                    .println("the timer runs only while you are logged in; to keep it running: loginctl enable-linger");
         }
         return 0;
     }
 
-    /** Other schedules share the history, and move with it. */
+    /** Other schedules share the history and are migrated with it. */
     private void leaveTheDirectoryOfFixes(Systemd systemd, Map<Path, String> services) throws IOException {
         for (String name : systemd.schedules()) {
-            must(systemd.ask("stop", Schedule.service(name)), "a scan that runs cannot be stopped");
+            must(systemd.ask("stop", Schedule.service(name)), "failed to stop a running scan");
         }
         try {
-            // Where a move was cut off just before its end, only the services are left to be led there.
+            // If a migration was interrupted at the very end, only the services remain to be updated.
             if (FormerScheduleState.ofThisMachine().isThere()) {
                 FormerScheduleState.ofThisMachine().move();
             }
@@ -136,11 +136,10 @@ final class ScheduleInstallCommand implements Callable<Integer> {
             throw new UsageError(e.why());
         }
         services.forEach((file, text) -> new OutputFile("install", file).write(text, true));
-        must(systemd.ask("daemon-reload"), "systemd does not read its units anew");
+        must(systemd.ask("daemon-reload"), "systemctl daemon-reload failed");
         terminal.out()
-                .println(
-                        "moved the history and the reports of schedules from %s, which belongs to fixes of this machine, to %s"
-                                .formatted(Schedule.FIXES, Schedule.OWN_STATE));
+                .println("moved the history and reports of scheduled scans from %s (reserved for fixes) to %s"
+                        .formatted(Schedule.FIXES, Schedule.OWN_STATE));
     }
 
     private void refuseForeign(Path file) throws IOException {
@@ -155,14 +154,14 @@ final class ScheduleInstallCommand implements Callable<Integer> {
             case CHANGED -> {
                 if (!force) {
                     throw new UsageError(
-                            "%s was changed by somebody: put the change into a drop-in (systemctl edit %s), and replace the file with --force"
+                            "%s was edited manually; move the changes to a drop-in (systemctl edit %s), then overwrite the file with --force"
                                     .formatted(file, file.getFileName()));
                 }
             }
             case FOREIGN -> {
                 if (!force) {
                     throw new UsageError(
-                            "%s was not written by holdfast: choose another --name, or replace it with --force"
+                            "%s was not written by holdfast; choose another --name, or overwrite it with --force"
                                     .formatted(file));
                 }
             }
@@ -176,21 +175,21 @@ final class ScheduleInstallCommand implements Callable<Integer> {
     }
 
     private static void switchOn(Systemd systemd, Schedule schedule) {
-        must(systemd.ask("daemon-reload"), "systemd does not read its units anew");
+        must(systemd.ask("daemon-reload"), "systemctl daemon-reload failed");
         for (String unit : List.of(schedule.service(), schedule.timer())) {
             Map<String, String> properties = systemd.properties(unit, "LoadState", "LoadError");
             if (!"loaded".equals(properties.get("LoadState"))) {
-                throw new UsageError("systemd does not take %s (%s %s); nothing was installed"
+                throw new UsageError("systemd failed to load %s (%s %s); nothing was installed"
                         .formatted(unit, properties.get("LoadState"), properties.get("LoadError")));
             }
         }
-        must(systemd.ask("enable", schedule.timer()), "the timer cannot be enabled");
-        // A timer that waits already reckons its next time only when it starts.
-        must(systemd.ask("restart", schedule.timer()), "the timer does not start");
+        must(systemd.ask("enable", schedule.timer()), "failed to enable the timer");
+        // An active timer recalculates its next run only when it is restarted.
+        must(systemd.ask("restart", schedule.timer()), "failed to start the timer");
         Map<String, String> timer = systemd.properties(schedule.timer(), "ActiveState", "NextElapseUSecRealtime");
         if (!"active".equals(timer.get("ActiveState"))
                 || timer.getOrDefault("NextElapseUSecRealtime", "").isEmpty()) {
-            throw new UsageError("%s does not wait for a next time: it is %s; nothing was installed"
+            throw new UsageError("%s has no next run scheduled (state: %s); nothing was installed"
                     .formatted(schedule.timer(), timer.get("ActiveState")));
         }
     }
@@ -201,7 +200,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
         }
     }
 
-    /** A failed installation leaves what was there before. */
+    /** Restores the previous units after a failed installation. */
     private void putBack(Systemd systemd, Schedule schedule, Map<Path, Optional<String>> before) {
         boolean fresh = before.values().stream().allMatch(Optional::isEmpty);
         try {
@@ -222,7 +221,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
             }
         } catch (IOException | UsageError e) {
             terminal.err()
-                    .println("holdfast: what was there before could not be put back whole: %s; look at %s"
+                    .println("holdfast: failed to restore the previous units: %s; check %s"
                             .formatted(e.getMessage(), before.keySet()));
         }
     }

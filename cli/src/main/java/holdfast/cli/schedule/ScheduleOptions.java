@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What is scheduled, when, and as whom. */
+/** The options that define what is scheduled, when, and as which user. */
 final class ScheduleOptions {
 
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 
-    /** An inventory that is a directory is looked into so far. */
+    /** The maximum depth at which an inventory directory is checked. */
     private static final int DEEP = 6;
 
     private static final int MANY = 5000;
@@ -38,20 +38,20 @@ final class ScheduleOptions {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "tells it from other schedules; the units are holdfast-NAME (default: ${DEFAULT-VALUE})")
+            description = "Schedule name; the units are named holdfast-NAME (default: ${DEFAULT-VALUE})")
     String name = "scan";
 
     @Option(
             names = "--on-calendar",
             paramLabel = "WHEN",
             description =
-                    "hourly, daily, weekly, monthly, HH:MM, 'Mon HH:MM', or any calendar event of systemd.time(7) (default: ${DEFAULT-VALUE})")
+                    "When to run: hourly, daily, weekly, monthly, HH:MM, 'Mon HH:MM', or any systemd.time(7) calendar event (default: ${DEFAULT-VALUE})")
     private String when = "daily";
 
     @Option(
             names = "--randomized-delay",
             paramLabel = "TIME",
-            description = "begin up to so much later, such as 90s, 30m, 2h (default: ${DEFAULT-VALUE})",
+            description = "Maximum random start delay, such as 90s, 30m or 2h (default: ${DEFAULT-VALUE})",
             defaultValue = "30m",
             converter = Time.class)
     private Duration delay = Duration.ofMinutes(30);
@@ -59,7 +59,7 @@ final class ScheduleOptions {
     @Option(
             names = "--time-limit",
             paramLabel = "TIME",
-            description = "end a scan that takes longer (default: ${DEFAULT-VALUE})",
+            description = "Stop a scan that runs longer than this (default: ${DEFAULT-VALUE})",
             defaultValue = "2h",
             converter = Time.class)
     private Duration limit = Duration.ofHours(2);
@@ -67,51 +67,51 @@ final class ScheduleOptions {
     @Option(
             names = "--user",
             paramLabel = "USER",
-            description = "scan as this user (default: one that exists only while the scan runs)")
+            description = "Run the scan as this user (default: a systemd dynamic user)")
     @Nullable
     private String user;
 
-    @Option(names = "--user-unit", description = "a unit of your own service manager instead of the system's")
+    @Option(names = "--user-unit", description = "Use a systemd user unit instead of a system unit")
     boolean own;
 
     @Option(
             names = "--credential",
             paramLabel = "NAME=FILE",
             description =
-                    "hand FILE to the scan as a credential: %%d/NAME in its arguments; holdfast.passphrase opens its key, holdfast.sudo-password answers -K, pgpass is for PostgreSQL (repeatable)")
+                    "Pass FILE to the scan as a credential, available as %%d/NAME in its arguments. Special names: holdfast.passphrase (SSH key), holdfast.sudo-password (-K), pgpass (PostgreSQL) (repeatable)")
     private List<String> credentials = new ArrayList<>();
 
     @Option(
             names = "--encrypted-credential",
             paramLabel = "NAME=FILE",
-            description = "the same for a file that systemd-creds encrypt made (repeatable)")
+            description = "Like --credential, for a file created by systemd-creds encrypt (repeatable)")
     private List<String> encrypted = new ArrayList<>();
 
-    @Option(names = "--agent-socket", paramLabel = "PATH", description = "an ssh agent that has the keys")
+    @Option(names = "--agent-socket", paramLabel = "PATH", description = "Socket of an SSH agent that holds the keys")
     @Nullable
     private Path agent;
 
     @Option(
             names = "--program",
             paramLabel = "FILE",
-            description = "holdfast's launcher (default: the one that this was started with)")
+            description = "Path of the holdfast launcher (default: the one now running)")
     @Nullable
     private Path program;
 
-    @Parameters(paramLabel = "SCAN-ARGUMENTS", description = "behind --: the arguments of holdfast scan")
+    @Parameters(paramLabel = "SCAN-ARGUMENTS", description = "Arguments for holdfast scan, after --")
     private List<String> arguments = new ArrayList<>();
 
     /**
-     * A schedule, and what it scans.
+     * A schedule and its scan.
      *
-     * @param needs what it needs besides
+     * @param needs the scan's additional requirements
      */
     record Planned(Schedule schedule, ScanArguments scan, ScanArguments.Needs needs) {}
 
     /**
-     * What was asked for, all mistakes in it told before anything is written.
+     * Builds and validates the schedule before anything is written.
      *
-     * @throws UsageError for a mistake
+     * @throws UsageError if it is invalid
      */
     Planned planned(Environment environment) {
         try {
@@ -124,7 +124,7 @@ final class ScheduleOptions {
                 throw new UsageError("two credentials have the same name");
             }
             if (own && user != null) {
-                throw new UsageError("--user-unit runs as you: leave out --user");
+                throw new UsageError("--user cannot be combined with --user-unit, which always runs as you");
             }
             ScanArguments scan = ScanArguments.of(environment, arguments);
             ScanArguments.Needs needs = scan.check(environment, given);
@@ -168,7 +168,7 @@ final class ScheduleOptions {
         int equals = text.indexOf('=');
         if (equals <= 0 || equals == text.length() - 1) {
             throw new UsageError(
-                    "%s takes NAME=FILE, such as ssh-key=/etc/holdfast/id_ed25519, not '%s'".formatted(option, text));
+                    "%s expects NAME=FILE, such as ssh-key=/etc/holdfast/id_ed25519, not '%s'".formatted(option, text));
         }
         try {
             return new Schedule.Credential(
@@ -176,25 +176,26 @@ final class ScheduleOptions {
                     Path.of(text.substring(equals + 1)).toAbsolutePath().normalize(),
                     encrypted);
         } catch (InvalidPathException e) {
-            throw new UsageError("%s: that is no path".formatted(option));
+            throw new UsageError("%s: FILE is not a valid path".formatted(option));
         }
     }
 
     private Path program() {
-        // What is shown to people may be a name that their shell finds; a timer needs the file.
+        // The displayed name may be resolved through PATH, but a timer needs the file.
         String started = System.getProperty("holdfast.launcher", System.getProperty("holdfast.program", ""));
         if (program == null && started.isEmpty()) {
-            throw new UsageError("which program shall be started? Name holdfast's launcher with --program FILE");
+            throw new UsageError("cannot locate the holdfast launcher; specify it with --program FILE");
         }
         Path file =
                 (program == null ? Path.of(started) : program).toAbsolutePath().normalize();
         if (!Files.isRegularFile(file) || !Files.isExecutable(file)) {
-            throw new UsageError("%s is no program: name holdfast's launcher with --program FILE".formatted(file));
+            throw new UsageError(
+                    "%s is not an executable file; specify the holdfast launcher with --program FILE".formatted(file));
         }
         return file;
     }
 
-    /** Where it was found may be the business of this session's environment. */
+    /** Pins the JDK, which may have been found through this session's environment. */
     private static Optional<Path> javaHome() {
         return Optional.ofNullable(System.getProperty("java.home"))
                 .map(Path::of)
@@ -228,7 +229,7 @@ final class ScheduleOptions {
                 .map(ScanArguments.Word.Named::file);
     }
 
-    /** What the scan writes below the directory of fixes goes where the service may write; what it reads stays. */
+    /** Redirects outputs below the fix state directory to the schedule's own directory. Inputs are unchanged. */
     private static List<UnitArgument> writingToOwnState(ScanArguments scan) {
         List<Path> written = writes(scan).toList();
         return scan.forUnit().stream()
@@ -252,20 +253,20 @@ final class ScheduleOptions {
         return Optional.ofNullable(file.getParent()).orElse(Path.of("/"));
     }
 
-    // ------------------------------------------------------------------ whether it can work
+    // ------------------------------------------------------------------ preflight checks
 
-    /** What will keep the service from doing its work, as far as this machine's files tell. */
+    /** Returns the problems that would make the service fail, based on this machine's files. */
     static List<String> troubles(Planned planned) {
         Schedule schedule = planned.schedule();
         List<String> troubles = new ArrayList<>();
         Optional<FilePermissionCheck> reader = switch (schedule.runner()) {
             case Schedule.Runner.Dynamic ignored ->
-                Optional.of(FilePermissionCheck.nobody("the user that exists only while the scan runs"));
+                Optional.of(FilePermissionCheck.nobody("the service's dynamic user"));
             case Schedule.Runner.Named(UserName named) -> Systemd.account(named.text());
             case Schedule.Runner.Self ignored -> Systemd.account(Operator.name());
         };
         if (reader.isEmpty()) {
-            return List.of("there is no such user: make one, such as with: adduser --system --group holdfast");
+            return List.of("the scan's user does not exist; create it, for example: adduser --system --group holdfast");
         }
         boolean system = !(schedule.runner() instanceof Schedule.Runner.Self);
         FilePermissionCheck who = reader.get();
@@ -278,19 +279,20 @@ final class ScheduleOptions {
                 case CONFIGURATION, INVENTORY -> readable(who, file.file(), troubles);
                 case SECRET ->
                     who.reading(file.file())
-                            .map(why -> why + ", or hand it over with --credential NAME=" + file.file()
-                                    + " and name it %d/NAME")
+                            .map(why -> why + ", or pass it with --credential NAME=" + file.file()
+                                    + " and refer to it as %d/NAME")
                             .ifPresent(troubles::add);
                 case REPORT, STORE -> {
                     Path directory = directoryOf(system ? Units.inOwnState(file.file()) : file.file());
                     if (system && (directory.startsWith("/tmp") || directory.startsWith("/var/tmp"))) {
-                        troubles.add("%s: the service has a /tmp of its own, and nobody would find it there"
-                                .formatted(file.file()));
+                        troubles.add(
+                                "%s would be written to the service's private /tmp and lost; choose another directory"
+                                        .formatted(file.file()));
                     } else if (!system || !directory.startsWith(Schedule.OWN_STATE)) {
                         who.writingIn(directory)
                                 .map(why -> system
                                         ? why
-                                                + "; write to %s, or scan as a --user who can"
+                                                + "; write to %s instead, or choose a --user with write access"
                                                         .formatted(Schedule.OWN_STATE)
                                         : why)
                                 .ifPresent(troubles::add);
@@ -301,18 +303,18 @@ final class ScheduleOptions {
         planned.needs()
                 .files()
                 .forEach(file -> who.reading(file)
-                        .map(why -> why + "; the inventory or ansible.cfg names this file")
+                        .map(why -> why + "; the file is referenced by the inventory or ansible.cfg")
                         .ifPresent(troubles::add));
         if (!planned.needs().variables().isEmpty()) {
             troubles.add(
-                    "a timer has no %s, which the inventory or Ansible's settings take from the environment here: write the values down"
+                    "the inventory or Ansible configuration reads %s from the environment, which a timer does not inherit; set the values in the files instead"
                             .formatted(planned.needs().variables().stream()
                                     .sorted()
                                     .collect(Collectors.joining(", "))));
         }
         for (Schedule.Credential credential : schedule.credentials()) {
             if (!Files.exists(credential.file())) {
-                troubles.add("the credential %s: there is no file %s".formatted(credential.id(), credential.file()));
+                troubles.add("credential %s: %s does not exist".formatted(credential.id(), credential.file()));
             }
         }
         return troubles;
@@ -331,11 +333,11 @@ final class ScheduleOptions {
                     .limit(3)
                     .forEach(troubles::add);
         } catch (IOException | java.io.UncheckedIOException e) {
-            troubles.add("%s cannot be looked through: %s".formatted(file, e.getMessage()));
+            troubles.add("cannot list %s: %s".formatted(file, e.getMessage()));
         }
     }
 
-    /** What should be known, and keeps nothing from working. */
+    /** Returns warnings that do not prevent the installation. */
     static List<String> notes(Planned planned) {
         Schedule schedule = planned.schedule();
         ScanArguments scan = planned.scan();
@@ -343,17 +345,17 @@ final class ScheduleOptions {
         boolean system = !(schedule.runner() instanceof Schedule.Runner.Self);
         if (system && !scan.has("--notify-smtp") && scan.words().stream().anyMatch(ScheduleOptions::isMail)) {
             notes.add(
-                    "--notify mail=: a hardened service may not become another group, as sendmail of Postfix, Exim and dma does; name a server with --notify-smtp, which always works");
+                    "--notify mail=: the hardened service cannot use a setgid sendmail (Postfix, Exim, dma); specify an SMTP server with --notify-smtp instead");
         }
         if (schedule.runner() instanceof Schedule.Runner.Dynamic
                 && !scan.hasConfiguration()
                 && !Files.isReadable(Path.of("/etc/ssh/ssh_known_hosts"))) {
             notes.add(
-                    "the scan's user has no ~/.ssh: put the nodes' host keys into /etc/ssh/ssh_known_hosts, or name an ssh configuration with -F that names a UserKnownHostsFile");
+                    "the scan's user has no ~/.ssh; add the nodes' host keys to /etc/ssh/ssh_known_hosts, or use -F with an SSH configuration that sets UserKnownHostsFile");
         }
         if (system && scan.has("approved") && !scan.has("--store")) {
             notes.add(
-                    "the service has a history of its own in %s, and compares with what is approved there; who approves has to be the service's user: scan as a --user of its own, or share a history with --store (docs/schedule.md)"
+                    "the service compares with the approved run in its own history (%s), where only the service's user can approve runs; use a dedicated --user, or share a history with --store (see docs/schedule.md)"
                             .formatted(Schedule.OWN_STATE));
         }
         return notes;

@@ -13,17 +13,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Shows what would be installed, or what to hand to cron or Kubernetes. */
+/** Prints the systemd units, crontab entry or Kubernetes manifest for a schedule. */
 @Command(
         name = "print",
-        description =
-                "Prints the units of systemd that would be installed, a line for cron, or a CronJob of Kubernetes.",
+        description = "Print the systemd units, crontab entry or Kubernetes CronJob for a scheduled scan.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         footer = {
             "",
-            "The arguments behind -- are checked as holdfast scan would; notes on standard error tell what the service's user could not read. Nothing is written.",
+            "The arguments after -- are validated as for holdfast scan. Files that the service's user cannot read are listed on standard error. Nothing is written.",
             "",
             "Examples:",
             "  holdfast schedule print -- -i /etc/holdfast/fleet.yml --since approved",
@@ -41,7 +40,7 @@ final class SchedulePrintCommand implements Callable<Integer> {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "systemd, cron or kubernetes (default: ${DEFAULT-VALUE})",
+            description = "Output format: systemd, cron or kubernetes (default: ${DEFAULT-VALUE})",
             converter = Formats.class,
             completionCandidates = Formats.class)
     private String format = "systemd";

@@ -17,18 +17,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Takes a timer away, and says what stays. */
+/** Removes a schedule and lists what is retained. */
 @Command(
         name = "remove",
-        description = "Stops a timer and removes its units.",
+        description = "Stop a timer and remove its units.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
-        exitCodeList = {"0:it is gone", "2:it is not"},
+        exitCodeList = {"0:the schedule was removed", "2:the schedule could not be removed"},
         footer = {
             "",
-            "A scan that runs is ended; it changes nothing, so nothing is left half done. The history, the credentials and drop-ins stay.",
+            "A running scan is stopped, which is safe because scans are read-only. The history, credentials and drop-ins are retained.",
             "",
             "Examples:",
             "  sudo holdfast schedule remove nightly",
@@ -36,13 +36,13 @@ import picocli.CommandLine.Parameters;
         })
 final class ScheduleRemoveCommand implements Callable<Integer> {
 
-    @Parameters(arity = "0..1", paramLabel = "NAME", description = "which (default: scan)")
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "Schedule name (default: scan)")
     private String name = "scan";
 
-    @Option(names = "--user-unit", description = "one of your own service manager instead of the system's")
+    @Option(names = "--user-unit", description = "Remove a systemd user unit instead of a system unit")
     private boolean own;
 
-    @Option(names = "--force", description = "also remove units that were changed, or are not ours")
+    @Option(names = "--force", description = "Also remove units that were edited manually or not written by holdfast")
     private boolean force;
 
     private final Environment environment;
@@ -67,38 +67,38 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
             }
             UnitFile state = UnitFile.of(Files.readString(file));
             if (state != UnitFile.OURS && !force) {
-                throw new UsageError("%s %s; nothing was removed: --force removes it all the same"
+                throw new UsageError("%s %s, so nothing was removed; use --force to remove it anyway"
                         .formatted(
                                 file,
-                                state == UnitFile.CHANGED ? "was changed by somebody" : "was not written by holdfast"));
+                                state == UnitFile.CHANGED ? "was edited manually" : "was not written by holdfast"));
             }
             files.add(file);
         }
         if (!Files.isWritable(systemd.units())) {
-            throw new UsageError("%s may not be written to: run this as root%s"
-                    .formatted(systemd.units(), own ? "" : ", or with --user-unit for a timer of your own"));
+            throw new UsageError("%s is not writable; run as root%s"
+                    .formatted(systemd.units(), own ? "" : ", or use --user-unit for a user timer"));
         }
         systemd.require();
         String dropIns = systemd.properties(service, "DropInPaths").getOrDefault("DropInPaths", "");
-        must(systemd.ask("disable", "--now", timer), "the timer cannot be stopped");
-        must(systemd.ask("stop", service), "the scan that runs cannot be stopped");
-        // When it ran last is kept in a file of its own; no service's state goes with it.
+        must(systemd.ask("disable", "--now", timer), "failed to stop the timer");
+        must(systemd.ask("stop", service), "failed to stop the running scan");
+        // Removes only the timer's last-run timestamp, not any service state.
         systemd.ask("clean", "--what=state", timer);
         for (Path file : files) {
             Files.deleteIfExists(file);
             terminal.out().println("removed " + file);
         }
-        must(systemd.ask("daemon-reload"), "the units are gone, but systemd does not read its units anew");
-        // There is nothing to reset where nothing failed.
+        must(systemd.ask("daemon-reload"), "the units were removed, but systemctl daemon-reload failed");
+        // This fails harmlessly if the service is not in a failed state.
         systemd.ask("reset-failed", service);
         if (!"not-found".equals(systemd.properties(timer, "LoadState").get("LoadState"))) {
-            throw new UsageError("systemd still knows %s: see systemctl status %s".formatted(timer, timer));
+            throw new UsageError("%s is still loaded; check it with: systemctl status %s".formatted(timer, timer));
         }
         terminal.out()
-                .println("what stays: the history and the reports in %s, and the files of its credentials"
+                .println("retained: the history and reports in %s, and the credential files"
                         .formatted(systemd.state(environment)));
         if (!dropIns.isEmpty()) {
-            terminal.out().println("what stays too: the drop-ins " + dropIns);
+            terminal.out().println("also retained: the drop-ins " + dropIns);
         }
         return 0;
     }

@@ -20,27 +20,27 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Whether the timers wait, and how the last runs went. */
+/** Shows whether the timers are active and the results of their last runs. */
 @Command(
         name = "status",
-        description = "Shows the installed timers: the next run, and how the last one went.",
+        description = "Show the installed timers with their next run and last result.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:each timer waits and no last run failed (findings are no failure)",
-            "1:a timer does not wait, or a last run failed",
-            "2:there is no such schedule"
+            "0:all timers are active and their last runs succeeded (with or without findings)",
+            "1:a timer is inactive, or its last run failed",
+            "2:schedule not found"
         },
         footer = {"", "Examples:", "  holdfast schedule status", "  holdfast schedule status nightly"})
 final class ScheduleStatusCommand implements Callable<Integer> {
 
-    @Parameters(arity = "0..1", paramLabel = "NAME", description = "only this schedule (default: all)")
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "Schedule name (default: all)")
     @Nullable
     private String name;
 
-    @Option(names = "--user-unit", description = "those of your own service manager instead of the system's")
+    @Option(names = "--user-unit", description = "Show systemd user units instead of system units")
     private boolean own;
 
     private final Environment environment;
@@ -57,9 +57,8 @@ final class ScheduleStatusCommand implements Callable<Integer> {
         List<String> names = name == null ? systemd.schedules() : List.of(checked(systemd, name));
         if (names.isEmpty()) {
             terminal.out()
-                    .println(
-                            "nothing is scheduled in %s; install a timer with: holdfast schedule install -- -i INVENTORY"
-                                    .formatted(systemd.units()));
+                    .println("no schedules found in %s; install one with: holdfast schedule install -- -i INVENTORY"
+                            .formatted(systemd.units()));
             return 0;
         }
         systemd.require();
@@ -70,7 +69,11 @@ final class ScheduleStatusCommand implements Callable<Integer> {
         return well ? 0 : 1;
     }
 
-    /** @throws UsageError when there is no such schedule */
+    /**
+     * Returns the name if that schedule exists.
+     *
+     * @throws UsageError if it does not
+     */
     static String checked(Systemd systemd, String name) {
         try {
             Schedule.valid(name);
@@ -78,13 +81,13 @@ final class ScheduleStatusCommand implements Callable<Integer> {
             throw new UsageError(String.valueOf(e.getMessage()));
         }
         if (!Files.exists(systemd.file(Schedule.timer(name))) && !Files.exists(systemd.file(Schedule.service(name)))) {
-            throw new UsageError("there is no schedule '%s' in %s%s"
+            throw new UsageError("schedule '%s' not found in %s%s"
                     .formatted(
                             name,
                             systemd.units(),
                             systemd.schedules().isEmpty()
                                     ? ""
-                                    : "; there is " + String.join(", ", systemd.schedules())));
+                                    : "; installed schedules: " + String.join(", ", systemd.schedules())));
         }
         return name;
     }
@@ -115,9 +118,9 @@ final class ScheduleStatusCommand implements Callable<Integer> {
             String text = Files.exists(file) ? Files.readString(file) : "";
             switch (UnitFile.of(text)) {
                 case OURS -> {}
-                case CHANGED -> out.println("  changed     %s is not as holdfast wrote it".formatted(file));
+                case CHANGED -> out.println("  modified    %s was edited manually".formatted(file));
                 case FOREIGN ->
-                    out.println("  foreign     %s was not written by holdfast, or is not there".formatted(file));
+                    out.println("  unmanaged   %s is missing or was not written by holdfast".formatted(file));
             }
         }
         for (Map<String, String> unit : List.of(service, timer)) {
@@ -126,10 +129,10 @@ final class ScheduleStatusCommand implements Callable<Integer> {
                 out.println("  drop-ins    " + paths);
             }
         }
-        out.println("  history     %s; what the last run said: journalctl%s -u %s"
+        out.println("  history     %s; for the last run's output: journalctl%s -u %s"
                 .formatted(systemd.state(environment).resolve("history.db"), own ? " --user" : "", serviceUnit));
         if (!enabled) {
-            out.println("  to do       the timer is not enabled: systemctl%s enable --now %s"
+            out.println("  action      enable the timer: systemctl%s enable --now %s"
                     .formatted(own ? " --user" : "", timerUnit));
         }
         return waits && enabled && !failed;
@@ -138,34 +141,34 @@ final class ScheduleStatusCommand implements Callable<Integer> {
     private static String last(Map<String, String> service) {
         String began = service.getOrDefault("ExecMainStartTimestamp", "");
         if ("activating".equals(service.get("ActiveState"))) {
-            return "runs since " + orElse(began, "now");
+            return "running since " + orElse(began, "now");
         }
         String ended = service.getOrDefault("ExecMainExitTimestamp", "");
         if (ended.isEmpty()) {
-            return "none since this machine started";
+            return "none since boot";
         }
         String code = service.getOrDefault("ExecMainStatus", "");
         return "%s to %s: %s".formatted(began, ended, meaning(service.getOrDefault("Result", ""), code));
     }
 
-    /** Contract: 0 clean, 1 findings, 2 a mistake, 3 something could not be told. */
+    /** Describes a scan's exit code: 0 passed, 1 findings, 2 usage error, 3 unknown or incomplete. */
     private static String meaning(String result, String code) {
         if (result.equals("timeout")) {
-            return "failed, it took longer than its --time-limit";
+            return "failed: exceeded --time-limit";
         }
         return switch (code) {
-            case "0" -> result.equals("success") ? "all is as the policy wants it (exit code 0)" : "failed: " + result;
-            case "1" -> "finished, with findings (exit code 1)";
-            case "2" -> "failed, a mistake in its arguments or files (exit code 2)";
-            case "3" -> "failed, something could not be told, stored or delivered (exit code 3)";
+            case "0" -> result.equals("success") ? "passed (exit code 0)" : "failed: " + result;
+            case "1" -> "completed with findings (exit code 1)";
+            case "2" -> "failed: invalid arguments or files (exit code 2)";
+            case "3" -> "failed: unknown results, or storing or notifying failed (exit code 3)";
             default -> "failed: %s, exit code %s".formatted(result, code);
         };
     }
 
-    /** The arguments, as the unit has them. */
+    /** Returns the unit's command line. */
     private static String scanned(Path file) throws IOException {
         if (!Files.exists(file)) {
-            return "there is no " + file;
+            return file + " does not exist";
         }
         return Files.readString(file)
                 .lines()

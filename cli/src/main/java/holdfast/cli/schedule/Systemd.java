@@ -21,19 +21,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A service manager of this machine, asked through its own commands, each with a deadline.
+ * A local systemd service manager, controlled through its commands with a timeout.
  *
- * @param user whether it is the user's own, and not the system's
- * @param units where an administrator's units are
+ * @param user whether this is the user's manager instead of the system's
+ * @param units the directory for the administrator's units
  */
 record Systemd(boolean user, Path units) {
 
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 
     /**
-     * The system's, or the user's own; tests set the properties {@code holdfast.units} and {@code holdfast.systemctl}.
+     * Returns the system or user manager. Tests set the properties {@code holdfast.units} and
+     * {@code holdfast.systemctl}.
      *
-     * @throws UsageError when the user has no home
+     * @throws UsageError if the user has no home directory
      */
     static Systemd of(boolean user) {
         String chosen = System.getProperty("holdfast.units", "");
@@ -46,7 +47,7 @@ record Systemd(boolean user, Path units) {
         String configuration = System.getenv().getOrDefault("XDG_CONFIG_HOME", "");
         String home = System.getProperty("user.home", "");
         if (configuration.isEmpty() && !home.startsWith("/")) {
-            throw new UsageError("--user-unit: there is no home directory for the units");
+            throw new UsageError("--user-unit requires a home directory");
         }
         return new Systemd(
                 true,
@@ -54,13 +55,13 @@ record Systemd(boolean user, Path units) {
                         .resolve("systemd/user"));
     }
 
-    /** How a command ended, and what it said. */
+    /** A command's exit code and output. */
     record Ran(int exit, String said) {
         boolean well() {
             return exit == 0;
         }
 
-        /** The last line, for a message. */
+        /** Returns the last line of output, for an error message. */
         String why() {
             return said.isBlank()
                     ? "exit code " + exit
@@ -70,9 +71,9 @@ record Systemd(boolean user, Path units) {
     }
 
     /**
-     * Asks systemctl.
+     * Runs systemctl.
      *
-     * @throws UsageError when it is not there or does not answer in time
+     * @throws UsageError if it is missing or times out
      */
     Ran ask(String... words) {
         List<String> command = new ArrayList<>();
@@ -86,9 +87,9 @@ record Systemd(boolean user, Path units) {
     }
 
     /**
-     * Runs a program of this machine.
+     * Runs a local program.
      *
-     * @throws UsageError when it is not there or does not end in time
+     * @throws UsageError if it is missing or times out
      */
     static Ran run(List<String> command, Duration deadline) {
         String shown = String.join(" ", command);
@@ -100,30 +101,34 @@ record Systemd(boolean user, Path units) {
             Subprocess.Capture output = process.captureOutput();
             return new Ran(process.waitFor(deadline), output.text());
         } catch (TimeoutException e) {
-            throw new UsageError("'%s' did not answer within %d s: is this machine's systemd well?"
+            throw new UsageError("'%s' timed out after %d s; check the state of systemd on this machine"
                     .formatted(shown, deadline.toSeconds()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new UsageError("interrupted while '%s' ran".formatted(shown));
+            throw new UsageError("interrupted while running '%s'".formatted(shown));
         } catch (IOException e) {
-            throw new UsageError("'%s' cannot be run: %s".formatted(command.getFirst(), e.getMessage()));
+            throw new UsageError("cannot run '%s': %s".formatted(command.getFirst(), e.getMessage()));
         }
     }
 
-    /** @throws UsageError when this service manager does not run */
+    /**
+     * Requires a running service manager.
+     *
+     * @throws UsageError if it is not running
+     */
     void require() {
         Ran ran = ask("show", "--property=Version");
         if (!ran.well()) {
             throw new UsageError(
                     user
-                            ? "your own systemd does not answer (%s): log in anew, or ask for lingering with: loginctl enable-linger"
+                            ? "cannot connect to your systemd user instance (%s); log in again, or enable lingering: loginctl enable-linger"
                                     .formatted(ran.why())
-                            : "systemd does not answer (%s); where it does not run: holdfast schedule print --format cron"
+                            : "cannot connect to systemd (%s); on a machine without systemd, use: holdfast schedule print --format cron"
                                     .formatted(ran.why()));
         }
     }
 
-    /** The properties of a unit that were asked for, empty ones too. */
+    /** Returns the requested properties of a unit, including empty ones. */
     Map<String, String> properties(String unit, String... names) {
         Ran ran = ask("show", "--timestamp=utc", "--property=" + String.join(",", names), unit);
         Map<String, String> properties = new LinkedHashMap<>();
@@ -139,12 +144,12 @@ record Systemd(boolean user, Path units) {
         return properties;
     }
 
-    /** A unit's file among the administrator's. */
+    /** Returns the path of a unit file. */
     Path file(String unit) {
         return units.resolve(unit);
     }
 
-    /** The names of the schedules that have a timer here. */
+    /** Returns the names of the schedules that have a timer. */
     List<String> schedules() {
         if (!Files.isDirectory(units)) {
             return List.of();
@@ -156,11 +161,11 @@ record Systemd(boolean user, Path units) {
                     .sorted()
                     .toList();
         } catch (IOException e) {
-            throw new UsageError("%s cannot be listed: %s".formatted(units, e.getMessage()));
+            throw new UsageError("cannot list %s: %s".formatted(units, e.getMessage()));
         }
     }
 
-    /** The account of a user, as this machine's lists of accounts have it. */
+    /** Looks up a local user's UID and groups. */
     static Optional<FilePermissionCheck> account(String name) {
         Ran number = run(List.of("id", "-u", name), DEADLINE);
         Ran groups = run(List.of("id", "-G", name), DEADLINE);
@@ -171,10 +176,10 @@ record Systemd(boolean user, Path units) {
                 .map(Integer::valueOf)
                 .collect(Collectors.toSet());
         return Optional.of(new FilePermissionCheck(
-                "the user " + name, Integer.parseInt(number.said().strip()), numbers));
+                "user " + name, Integer.parseInt(number.said().strip()), numbers));
     }
 
-    /** Where the state of a schedule's runs is. */
+    /** Returns the state directory of scheduled scans. */
     Path state(Environment environment) {
         return user ? environment.state() : Schedule.OWN_STATE;
     }

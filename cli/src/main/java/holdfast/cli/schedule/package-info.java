@@ -1,4 +1,4 @@
-/** {@code schedule}: a scan by the clock. */
+/** The {@code schedule} command, for scheduled scans. */
 @NullMarked
 package holdfast.cli.schedule;
 

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A setting: its name in files, and in capitals behind {@code HOLDFAST_} the variable's. Most stand for an option. */
+/**
+ * A setting. Its environment variable is {@code HOLDFAST_} plus its name in upper case. Most settings correspond to an
+ * option.
+ */
 public enum Key {
     INVENTORY("--inventory", Form.SOURCES, true),
     POLICY("--policy", Form.FILES, true),
@@ -20,19 +23,19 @@ public enum Key {
     NOTIFY_FROM("--notify-from", Form.TEXT, false),
     NOTIFY_SECRET("--notify-secret", Form.FILE, false),
     NOTIFY_CA("--notify-ca", Form.FILE, false),
-    /** Directories whose {@code holdfast.yml} may say everything. */
+    /** Directories whose {@code holdfast.yml} may set any key. */
     TRUST("", Form.FILES, false);
 
-    /** What a value looks like. */
+    /** The type of a value. */
     enum Form {
-        SOURCES("a file, a directory, or names with a comma (\"pve1,pve2\"), or a list of them", true),
-        FILES("a path or a list of them", true),
+        SOURCES("a file, a directory or comma-separated hosts (\"pve1,pve2\"), or a list of these", true),
+        FILES("a path or a list of paths", true),
         FILE("a path", false),
         FORKS("1 to " + MOST_FORKS, false),
         STORE("a file, jdbc:postgresql://… or none", false),
         WAYS("WAY=TO, such as mail=ops@example.com, or a list of them", true),
-        TEXT("a word", false),
-        TEXTS("a word or a list of them", true);
+        TEXT("a string", false),
+        TEXTS("a string or a list of strings", true);
 
         private final String wanted;
         private final boolean several;
@@ -42,7 +45,7 @@ public enum Key {
             this.several = several;
         }
 
-        /** In words, for whoever wrote something else. */
+        /** Describes the accepted values, for error messages. */
         String wanted() {
             return wanted;
         }
@@ -72,7 +75,7 @@ public enum Key {
         return Arrays.stream(values()).map(Key::label).toList();
     }
 
-    /** As files name it. */
+    /** Returns the name used in files. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -81,7 +84,7 @@ public enum Key {
         return "HOLDFAST_" + name();
     }
 
-    /** The option that it stands for; empty for one that only files have. */
+    /** Returns the corresponding option; empty for a setting that exists only in files. */
     public String option() {
         return option;
     }
@@ -90,17 +93,17 @@ public enum Key {
         return form;
     }
 
-    /** Whether it leads to no program: then a project may decide about it, whoever wrote its files. */
+    /** Whether the setting cannot cause a program to run, so that an untrusted project may set it. */
     boolean isHarmless() {
         return harmless;
     }
 
-    /** Whether so many nodes can be visited at the same time. */
+    /** Whether the text is a valid number of forks. */
     public static boolean isForks(String text) {
         return text.matches("\\+?\\d{1,9}") && Integer.parseInt(text) >= 1 && Integer.parseInt(text) <= MOST_FORKS;
     }
 
-    /** The numbers that {@link #isForks} takes. */
+    /** Describes the numbers that {@link #isForks} accepts. */
     public static String forks() {
         return Form.FORKS.wanted();
     }

@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What is in force for a key.
+ * The effective value of a key.
  *
- * @param values as the option takes them, with paths that can be found from here
+ * @param values the values in option syntax, with resolved paths
  * @param source the file and line, or the variable
- * @param trusted whether whoever wrote it may have programs run
+ * @param trusted whether the source may cause programs to run
  */
 public record Setting(Key key, List<String> values, Level level, String source, boolean trusted) {
 
-    /** Who says it; the one that counts most first. */
+    /** The source of a setting, highest precedence first. */
     public enum Level {
         VARIABLE,
         PROJECT,
@@ -25,23 +25,23 @@ public record Setting(Key key, List<String> values, Level level, String source, 
         values = List.copyOf(values);
     }
 
-    /** The only one. */
+    /** Returns the single value. */
     public String value() {
         return values.getFirst();
     }
 
-    /** The files that it names. */
+    /** Returns the values as files. */
     public List<Path> files() {
         return values.stream().map(this::existing).toList();
     }
 
-    /** The sources of an inventory. */
+    /** Returns the values as inventory sources. */
     public List<String> sources() {
         values.stream().filter(value -> !value.contains(",")).forEach(this::existing);
         return values;
     }
 
-    /** The files that it names and that are not there. */
+    /** Returns the referenced files that do not exist. */
     public List<String> missing() {
         return switch (key) {
             case INVENTORY, POLICY, SSH_CONFIG, TEMPLATES, NOTIFY_PASSWORD, NOTIFY_SECRET, NOTIFY_CA, TRUST ->
@@ -55,7 +55,7 @@ public record Setting(Key key, List<String> values, Level level, String source, 
     private Path existing(String value) {
         Path path = Path.of(value);
         if (!Files.exists(path)) {
-            throw new UsageError("there is no %s, which %s names as %s: mend it there, or say %s"
+            throw new UsageError("%1$s does not exist (set as %3$s in %2$s); correct the setting or use %4$s"
                     .formatted(value, source, key.label(), key.option()));
         }
         return path;

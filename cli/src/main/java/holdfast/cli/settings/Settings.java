@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is in force where the command line is silent. */
+/** The settings that apply when no option overrides them. */
 public final class Settings {
 
-    /** Names the user's own file; {@code none} where what is his own must not count. */
+    /** The system property that names the user's settings file; {@code none} disables the settings. */
     public static final String PROPERTY = "holdfast.config";
 
-    /** None at all. */
+    /** No settings. */
     public static final Settings NONE =
             new Settings(Map.of(), Optional.empty(), Optional.empty(), List.of(), new Problems(), false);
 
@@ -28,11 +28,13 @@ public final class Settings {
     private final boolean trusted;
 
     /**
-     * @param own the user's own file, whether it is there or not
-     * @param project the project's
-     * @param ignored what was found and does not count, and why
-     * @param mistakes those in the project's file
-     * @param trusted whether that file may decide about everything
+     * Creates the settings.
+     *
+     * @param own the user's file, whether or not it exists
+     * @param project the project's file
+     * @param ignored what was found but ignored, and why
+     * @param mistakes the errors in the project's file
+     * @param trusted whether that file may set any key
      */
     Settings(
             Map<Key, Setting> inForce,
@@ -50,9 +52,9 @@ public final class Settings {
     }
 
     /**
-     * Those of this process.
+     * Reads this process's settings.
      *
-     * @throws holdfast.problem.ProblemsException with every mistake in the user's own file and in variables
+     * @throws holdfast.problem.ProblemsException with all errors in the user's file and in variables
      */
     public static Settings ofProcess() {
         return System.getProperty(PROPERTY, "").equals("none")
@@ -61,9 +63,10 @@ public final class Settings {
     }
 
     /**
-     * What is in force for a key.
+     * Returns the effective setting for a key.
      *
-     * @throws holdfast.problem.ProblemsException with every mistake in the project's file, where that would have its say
+     * @throws holdfast.problem.ProblemsException with all errors in the project's file, if that file could affect the
+     *     key
      */
     public Optional<Setting> get(Key key) {
         Optional<Setting> setting = Optional.ofNullable(inForce.get(key));
@@ -75,7 +78,7 @@ public final class Settings {
         return setting;
     }
 
-    /** The file that stands for an option which takes one. */
+    /** Returns a setting whose value is a single file. */
     public Optional<Path> file(Key key) {
         return get(key).map(setting -> setting.files().getFirst());
     }
@@ -92,15 +95,15 @@ public final class Settings {
         return ignored;
     }
 
-    /** What a person should know of those that were used: which they are, and who says so. */
+    /** Returns notes on the settings that were used and their sources. */
     public List<String> notices(Collection<Setting> used) {
         Map<String, List<String>> bySource = new LinkedHashMap<>();
         for (Setting setting : used) {
             bySource.computeIfAbsent(setting.source(), source -> new ArrayList<>())
-                    .add("the %s is %s".formatted(setting.key().label(), String.join(", ", setting.values())));
+                    .add("%s %s".formatted(setting.key().label(), String.join(", ", setting.values())));
         }
         List<String> notices = new ArrayList<>();
-        bySource.forEach((source, said) -> notices.add("%s, as %s says".formatted(String.join(", ", said), source)));
+        bySource.forEach((source, said) -> notices.add("using %s from %s".formatted(String.join(", ", said), source)));
         notices.addAll(ignored);
         return notices;
     }

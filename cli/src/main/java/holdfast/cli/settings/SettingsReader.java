@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads settings from the user's own file, the environment and the nearest project's file, and tells every mistake. */
+/** Reads settings from the user's file, the environment and the nearest project file, and reports all errors. */
 final class SettingsReader {
 
     private static final String PROJECT = "holdfast.yml";
@@ -39,7 +39,11 @@ final class SettingsReader {
         this.around = around;
     }
 
-    /** @throws holdfast.problem.ProblemsException with every mistake */
+    /**
+     * Reads the settings.
+     *
+     * @throws holdfast.problem.ProblemsException with all errors
+     */
     Settings read() {
         Map<Key, Setting> own =
                 around.own().filter(Files::exists).map(this::own).orElseGet(() -> new EnumMap<>(Key.class));
@@ -52,11 +56,12 @@ final class SettingsReader {
         return new Settings(inForce, around.own(), project, ignored, problems, trusted);
     }
 
-    /** Whoever may write it may have programs run: with ssh, too, such a configuration does not count. */
+    /** Reads the user's file. As with ssh, it is ignored if others can write it, because it can run programs. */
     private Map<Key, Setting> own(Path file) {
         if (!isOwn(file)) {
-            ignored.add("%s is not used: it belongs to somebody else, or others may write there (chmod go-w)"
-                    .formatted(file));
+            ignored.add(
+                    "ignoring %s: it is owned by another user, or it or its directory is writable by others (chmod go-w)"
+                            .formatted(file));
             return new EnumMap<>(Key.class);
         }
         return file(file, Level.USER, true);
@@ -66,14 +71,14 @@ final class SettingsReader {
         Map<Key, Setting> settings = new EnumMap<>(Key.class);
         for (Key key : Key.values()) {
             String text = around.environment().getOrDefault(key.variable(), "");
-            // A directory is trusted in a file alone: a variable may come from the directory itself (direnv).
+            // Trust can be granted only in a file: a variable may come from the directory itself (direnv).
             if (text.isBlank() || key == Key.TRUST) {
                 continue;
             }
             if (key == Key.FORKS && !Key.isForks(text)) {
                 problems.add(
                         Where.in(key.variable()),
-                        "takes %s, not \"%s\"".formatted(key.form().wanted(), Clean.line(text, 80)));
+                        "expects %s, not \"%s\"".formatted(key.form().wanted(), Clean.line(text, 80)));
                 continue;
             }
             settings.put(key, new Setting(key, List.of(text), Level.VARIABLE, key.variable(), true));
@@ -82,18 +87,21 @@ final class SettingsReader {
         around.environment().keySet().stream()
                 .filter(name -> name.startsWith("HOLDFAST_") && !known.contains(name))
                 .sorted()
-                // Others are for the launcher, or what a command of yours is told.
+                // Other variables belong to the launcher or are passed to notification commands.
                 .forEach(name -> Problems.didYouMean(
                                 name.substring("HOLDFAST_".length()),
                                 known.stream()
                                         .map(one -> one.substring("HOLDFAST_".length()))
                                         .toList())
-                        .ifPresent(near -> ignored.add("the variable %s means nothing; did you mean HOLDFAST_%s?"
+                        .ifPresent(near -> ignored.add("ignoring unknown variable %s; did you mean HOLDFAST_%s?"
                                 .formatted(Clean.line(name, 80), near))));
         return settings;
     }
 
-    /** The nearest one upwards, without links: what it names lies beside the file that is trusted, not beside the link. */
+    /**
+     * Finds the nearest project file and resolves links, so that paths are relative to the trusted file and not to a
+     * link.
+     */
     private Optional<Path> project() {
         for (Path at = around.here(); at != null; at = at.getParent()) {
             Path file = at.resolve(PROJECT);
@@ -101,7 +109,7 @@ final class SettingsReader {
                 try {
                     return Optional.of(file.toRealPath());
                 } catch (IOException e) {
-                    ignored.add("%s is not used: where it lies cannot be found out".formatted(file));
+                    ignored.add("ignoring %s: cannot resolve its real path".formatted(file));
                     return Optional.empty();
                 }
             }
@@ -114,16 +122,17 @@ final class SettingsReader {
     }
 
     private Map<Key, Setting> project(Path file, boolean trusted) {
-        String remedy = "to trust it, write \"trust: %s\" into %s"
+        String remedy = "to trust it, add \"trust: %s\" to %s"
                 .formatted(file.getParent(), around.own().map(Path::toString).orElse("~/.config/holdfast/config.yml"));
         if (!trusted && !isOwn(file)) {
-            ignored.add("%s is not used: it belongs to somebody else, or others may write there (chmod go-w); %s"
-                    .formatted(file, remedy));
+            ignored.add(
+                    "ignoring %s: it is owned by another user, or it or its directory is writable by others (chmod go-w); %s"
+                            .formatted(file, remedy));
             return Map.of();
         }
         if (!holdsSettings(file)) {
-            ignored.add("%s is not used: it has none of the settings, and may be something else (%s)"
-                    .formatted(file, String.join(", ", Key.labels())));
+            ignored.add(
+                    "ignoring %s: it contains no known settings (%s)".formatted(file, String.join(", ", Key.labels())));
             return Map.of();
         }
         Map<Key, Setting> settings = file(file, Level.PROJECT, trusted);
@@ -132,23 +141,23 @@ final class SettingsReader {
                 .map(Key::label)
                 .toList();
         if (!refused.isEmpty()) {
-            ignored.add("%s may not decide about %s: %s".formatted(file, String.join(", ", refused), remedy));
+            ignored.add("%s is not trusted and cannot set %s; %s".formatted(file, String.join(", ", refused), remedy));
             settings.keySet().removeIf(key -> !key.isHarmless());
         }
         return settings;
     }
 
-    /** Somebody's inventory or policy may have that name, too. */
+    /** An inventory or policy may have the same file name. */
     private static boolean holdsSettings(Path file) {
         return TextFile.read(file, new Problems())
                 .map(text -> TOP_KEY.matcher(text).results().map(found -> found.group(1)))
                 .map(keys -> keys.anyMatch(key -> Key.of(key).isPresent()
                         || !Problems.hint(key, Key.labels()).isEmpty()))
-                // What cannot be read is told as a mistake.
+                // An unreadable file is reported as an error.
                 .orElse(true);
     }
 
-    /** Whether a file lies below a directory, whatever links lead there. */
+    /** Whether a file is below a directory, after resolving links. */
     private static boolean lies(Path file, String directory) {
         try {
             Path parent = file.toRealPath().getParent();
@@ -158,7 +167,7 @@ final class SettingsReader {
         }
     }
 
-    /** Whether nobody but the user and root can have written it. */
+    /** Whether only the user and root can have written the file. */
     private static boolean isOwn(Path file) {
         try {
             Path directory = file.toRealPath().getParent();
@@ -185,7 +194,7 @@ final class SettingsReader {
         if (!(document.get() instanceof Mapping map)) {
             problems.add(
                     document.get().where(),
-                    "settings are written as \"inventory: fleet.yml\", a line each, and this is "
+                    "expected one setting per line, such as \"inventory: fleet.yml\", but found "
                             + document.get().what());
             return settings;
         }
@@ -195,12 +204,14 @@ final class SettingsReader {
                 String hint = Problems.hint(label, Key.labels());
                 problems.add(
                         entry.where(),
-                        "there is no setting \"%s\"%s"
+                        "unknown setting \"%s\"%s"
                                 .formatted(
                                         Clean.line(label, 80),
-                                        hint.isEmpty() ? "; there are " + String.join(", ", Key.labels()) : hint));
+                                        hint.isEmpty()
+                                                ? "; valid settings: " + String.join(", ", Key.labels())
+                                                : hint));
             } else if (key.get() == Key.TRUST && level == Level.PROJECT) {
-                problems.add(entry.where(), "a project cannot trust itself: that stands in your own config.yml");
+                problems.add(entry.where(), "a project cannot trust itself; set trust in your own config.yml");
             } else {
                 List<String> values = values(key.get(), entry.value(), file);
                 if (!values.isEmpty()) {
@@ -228,13 +239,14 @@ final class SettingsReader {
                         : item.what();
                 problems.add(
                         item.where(),
-                        "%s takes %s, not %s".formatted(key.label(), key.form().wanted(), what));
+                        "%s expects %s, not %s"
+                                .formatted(key.label(), key.form().wanted(), what));
             }
         }
         return values;
     }
 
-    /** Paths are relative to the file in which they stand. */
+    /** Resolves paths relative to the file that contains them. */
     private Optional<String> found(Key key, Scalar scalar, Path file) {
         String text = scalar.text().strip();
         try {
@@ -247,7 +259,7 @@ final class SettingsReader {
                         case FORKS, TEXT, TEXTS -> text;
                     });
         } catch (InvalidPathException e) {
-            problems.add(scalar.where(), "\"%s\" is no path".formatted(Clean.line(text, 80)));
+            problems.add(scalar.where(), "\"%s\" is not a valid path".formatted(Clean.line(text, 80)));
             return Optional.empty();
         }
     }
@@ -255,7 +267,7 @@ final class SettingsReader {
     private String way(String text, Path file) {
         for (String before : List.of("webhook=@", "command=")) {
             String to = text.startsWith(before) ? text.substring(before.length()) : "";
-            // A program without a slash is looked for in PATH.
+            // A program without a slash is looked up in PATH.
             if (to.startsWith("./") || to.startsWith("../") || to.startsWith("~/")) {
                 String[] words = to.split(" ", 2);
                 return before + path(words[0], file) + (words.length == 1 ? "" : " " + words[1]);

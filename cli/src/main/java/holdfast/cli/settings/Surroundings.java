@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where settings are looked for.
+ * Where settings are looked up.
  *
- * @param here the directory in which a project's file is looked for, upwards
- * @param home the user's
- * @param own the user's own file, whether it is there or not
+ * @param here the directory from which the project file is searched upward
+ * @param home the user's home directory
+ * @param own the user's settings file, whether or not it exists
  */
 record Surroundings(Path here, Optional<Path> home, Optional<Path> own, Map<String, String> environment) {
 
@@ -30,7 +30,7 @@ record Surroundings(Path here, Optional<Path> home, Optional<Path> own, Map<Stri
         return new Surroundings(Path.of("").toAbsolutePath(), home, own, environment);
     }
 
-    /** The XDG specification wants relative paths to be ignored. */
+    /** The XDG specification requires relative paths to be ignored. */
     private static Optional<Path> absolute(String text) {
         try {
             return Optional.of(Path.of(text)).filter(Path::isAbsolute);

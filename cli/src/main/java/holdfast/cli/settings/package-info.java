@@ -1,4 +1,4 @@
-/** What is in force where the command line is silent: the user's own settings, the environment's, a project's. */
+/** Settings from the user's file, the environment and the project file, which apply when no option overrides them. */
 @NullMarked
 package holdfast.cli.settings;
 
