@@ -33,10 +33,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Shows a plan, asks, has it carried out and recorded, and tells what came of it: what fix and undo share. */
+/** The workflow shared by fix and undo: show the plan, confirm, apply, record, and report the outcome. */
 final class ChangeOperation implements AutoCloseable {
 
-    /** How long an interrupted run may take to put back what is under way. */
+    /** How long an interrupted run may take to roll back the changes in progress. */
     private static final Duration PUTTING_BACK = Duration.ofSeconds(75);
 
     private final Terminal screen;
@@ -73,11 +73,11 @@ final class ChangeOperation implements AutoCloseable {
     }
 
     /**
-     * What a run is about, for its journal.
+     * The scope of a run, for its journal.
      *
-     * @param unreached nodes that could not be asked: a later run may be limited to what failed
-     * @param options what its undo needs to know of logins and of what is right, for any directory
-     * @param directory what files that the inventory names are relative to
+     * @param unreached the nodes that could not be queried, so that a later run can be limited to failed nodes
+     * @param options the connection and policy options that undo needs, independent of the working directory
+     * @param directory the base directory for relative paths in the inventory
      */
     record Scope(
             List<String> inventory,
@@ -90,25 +90,25 @@ final class ChangeOperation implements AutoCloseable {
             Path directory) {}
 
     /**
-     * What was done.
+     * The result of carrying out a plan.
      *
-     * @param declined whether the operator said no
-     * @param planned whether there was something to do
+     * @param declined whether the operator declined
+     * @param planned whether the plan contained changes
      */
     record Done(Plan plan, List<Outcome> outcomes, boolean declined, boolean planned) {
 
-        /** Whether any node may look different now. */
+        /** Whether any node may have changed. */
         boolean touched() {
             return outcomes.stream().anyMatch(outcome -> outcome.state() != State.NOT_TOUCHED);
         }
     }
 
-    /** Something that takes a while. */
+    /** A long-running task. */
     interface Work<T> {
         T done() throws InterruptedException;
     }
 
-    /** Does some work under the live line. */
+    /** Runs a task while showing the progress line. */
     <T> T watched(int nodes, Work<T> work) throws InterruptedException {
         LiveProgress live = notices.progress().start(nodes);
         try {
@@ -118,7 +118,7 @@ final class ChangeOperation implements AutoCloseable {
         }
     }
 
-    /** Shows the plan, asks where somebody is to be asked, and applies it. */
+    /** Shows the plan, prompts for confirmation if required, and applies it. */
     Done carryOut(Plan plan, Sessions sessions, Scope scope) throws InterruptedException {
         boolean something = !plan.changing().isEmpty();
         boolean asking = !fixing.check && !fixing.yes && something;
@@ -141,7 +141,10 @@ final class ChangeOperation implements AutoCloseable {
             for (TargetPlan target : plan.changing()) {
                 recorded(() -> {
                     record(new Entry.Finished(
-                            notices.environment().now(), target.target(), State.NOT_TOUCHED, "the operator said no"));
+                            notices.environment().now(),
+                            target.target(),
+                            State.NOT_TOUCHED,
+                            "declined by the operator"));
                     return true;
                 });
             }
@@ -164,7 +167,7 @@ final class ChangeOperation implements AutoCloseable {
         long nodes = plan.changing().size() - clusters;
         String what = Plural.count(nodes, "node")
                 + (clusters == 0 ? "" : " and %s".formatted(Plural.count(clusters, "cluster")));
-        return screen.line("Change %s as shown? Only 'yes' is taken for a yes: ".formatted(what))
+        return screen.line("Apply these changes to %s? Type 'yes' to continue: ".formatted(what))
                 .equals("yes");
     }
 
@@ -185,22 +188,23 @@ final class ChangeOperation implements AutoCloseable {
                 notices.progress());
     }
 
-    /** Ctrl-C: nothing more is begun, what is under way is put back, and what was done is told. */
+    /** On Ctrl-C, starts no new changes, rolls back those in progress, and reports what was done. */
     private OnInterrupt interrupted(Rollout rollout) {
         return new OnInterrupt(
                 () -> {
                     List<String> underWay = rollout.underWay();
                     rollout.stop();
                     notices.progress()
-                            .interrupt("holdfast: interrupted; putting back what is under way: %s"
-                                    .formatted(underWay.isEmpty() ? "nothing" : String.join(", ", underWay)));
+                            .interrupt("holdfast: interrupted; rolling back changes in progress: %s"
+                                    .formatted(underWay.isEmpty() ? "none" : String.join(", ", underWay)));
                 },
                 PUTTING_BACK,
                 () -> notices.progress()
-                        .interrupt("holdfast: gave up waiting; the nodes put themselves back when their timers fire"));
+                        .interrupt(
+                                "holdfast: timed out waiting for the rollback; the nodes will roll back when their timers expire"));
     }
 
-    // ------------------------------------------------------------------ the journal
+    // ------------------------------------------------------------------ journal
 
     private void begin(Scope scope) {
         try {
@@ -222,7 +226,8 @@ final class ChangeOperation implements AutoCloseable {
                     Optional.of(scope.options()),
                     Optional.of(scope.directory().toString())));
             for (String node : fixing.check ? List.<String>of() : scope.unreached()) {
-                record(new Entry.Finished(notices.environment().now(), node, State.REFUSED, "it could not be asked"));
+                record(new Entry.Finished(
+                        notices.environment().now(), node, State.REFUSED, "the node could not be queried"));
             }
         } catch (JournalException e) {
             throw new UsageError(e.why() + "; nothing was changed");
@@ -236,7 +241,7 @@ final class ChangeOperation implements AutoCloseable {
         }
     }
 
-    /** Something that is recorded before it is done. */
+    /** An action that is journaled before it is performed. */
     private interface Recorded<T> {
         T done() throws JournalException;
     }
@@ -249,12 +254,12 @@ final class ChangeOperation implements AutoCloseable {
         }
     }
 
-    // ------------------------------------------------------------------ the end
+    // ------------------------------------------------------------------ results
 
     /**
-     * Closes the journal, stores the run, tells what came of it and writes its reports.
+     * Closes the journal, stores the run, prints the outcome and writes the reports.
      *
-     * @param files where reports go; one that cannot be written hides nothing of what was done
+     * @param files the report files; a write failure does not hide the outcome
      */
     int finish(Done done, Run run, Severity threshold, Archive archive, List<RunOptions.ReportFile> files) {
         int code = exitCode(done, run, threshold);
@@ -284,7 +289,7 @@ final class ChangeOperation implements AutoCloseable {
 
     private void console(Done done, Run run) {
         if (command.equals("fix") && fixing.check) {
-            // The plan was asked for: it ends the screen.
+            // In a dry run the plan is the main result, so it is printed last.
             ConsoleView view = view();
             view.beforePlan(run);
             screen.out().println();
@@ -296,14 +301,14 @@ final class ChangeOperation implements AutoCloseable {
             return;
         }
         if (!done.outcomes().isEmpty()) {
-            new FixView(screen, screen.out(), done.plan().aliases()).show(id, done.outcomes());
+            new FixView(screen, screen.out(), done.plan().aliases(), command.equals("undo")).show(id, done.outcomes());
         } else if (done.declined()) {
             screen.out().println("nothing was changed");
             return;
         } else if (!done.planned()) {
             screen.out().println(nothing(done, run));
         }
-        // Whoever broke it off wants to know what was done, and to leave.
+        // After an interrupt, show only what was done and exit.
         if (command.equals("fix") && (interrupted == null || !interrupted.begun())) {
             screen.out().println();
             view().show(run);
@@ -316,13 +321,13 @@ final class ChangeOperation implements AutoCloseable {
 
     private static String nothing(Done done, Run run) {
         return !done.plan().refusals().isEmpty()
-                ? "nothing to change, but something is left for a person to do"
+                ? "nothing to change automatically; manual action is required"
                 : run.nodes().stream().allMatch(node -> node.error().isEmpty())
                         ? "nothing to change"
                         : "nothing to change on the nodes that could be read";
     }
 
-    /** However it ended: nobody has to wait for it any more. */
+    /** Releases a pending shutdown, however the operation ended. */
     @Override
     public void close() {
         OnInterrupt waiting = interrupted;

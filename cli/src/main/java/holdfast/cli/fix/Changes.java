@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Puts what was planned and done into the results that reports are made from. */
+/** Adds planned and applied changes to the results that reports are built from. */
 final class Changes {
 
     private Changes() {}

@@ -41,26 +41,26 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Brings what fails into line, and locks nobody out. */
+/** Fixes failed checks, with protection against lockout. */
 @Command(
         name = "fix",
-        description = "Brings what fails into line: shows the plan, asks once, and proves each change by a new login.",
+        description = "Fix failed checks: show the plan, confirm once, and verify each change with a new login.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:all is as the policy wants it now",
-            "1:something still fails, was refused or was not begun",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
-            "3:a node could not be reached or told",
-            "4:a change was put back",
-            "5:a person must look",
+            "0:all nodes now comply with the policy",
+            "1:a check still fails, or a change was refused or not started",
+            "2:usage, inventory or policy error; no node was contacted",
+            "3:a node is unreachable or a result is unknown",
+            "4:a change was rolled back",
+            "5:outcome not confirmed; manual intervention required",
             "130:interrupted"
         },
         footer = {
             "",
-            "Each node is changed with a timer armed on it that puts everything back. Only when a new login and the checks have proved the change, the timer is stopped. docs/safety.md tells how, and how to recover by hand.",
+            "Before changing a node, holdfast arms a rollback timer on it. The timer is canceled only after a new login and the checks have verified the change. See docs/safety.md for details and manual recovery.",
             "",
             "Examples:",
             "  holdfast fix -i fleet.yml --check --diff",
@@ -93,17 +93,17 @@ public final class FixCommand implements Callable<Integer> {
     @Option(
             names = "--resume",
             paramLabel = "RUN",
-            description = "go on with what an earlier run did not bring to its end: its inventory, checks and nodes")
+            description = "Resume an unfinished run with its inventory, checks and remaining nodes")
     private @Nullable String resume;
 
     @Option(
             names = "--revoke",
             description =
-                    "also remove tokens that the policy's access list marks as in_use; what uses them stops at once, and their secrets do not come back")
+                    "Also remove API tokens marked in_use in the policy's access list. Their clients lose access immediately, and the secrets cannot be restored")
     private boolean revoke;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     private final Environment environment;
@@ -130,7 +130,7 @@ public final class FixCommand implements Callable<Integer> {
         Templates templates = ownTemplates.load();
         Notices notices = new Notices(environment, options.screen.quiet);
         Consumer<String> facts = notices.once(options.verbose());
-        // What is changed is said each time.
+        // Always show which inventory and policy a changing command uses.
         inventory.chosen().forEach(notices);
         loaded.notices(hosts).forEach(facts);
         Sessions sessions = ssh.sessions(notices);
@@ -190,12 +190,11 @@ public final class FixCommand implements Callable<Integer> {
         try {
             RecordedRun run = environment.runs().read(wanted);
             if (run.started().check() || !run.started().command().equals("fix")) {
-                throw new UsageError("--resume: %s was no fix that changed something".formatted(run.id()));
+                throw new UsageError("--resume: run %s is a dry run or not a fix".formatted(run.id()));
             }
             List<String> left = InventoryOptions.left(run);
             if (left.isEmpty()) {
-                throw new UsageError(
-                        "--resume: %s has brought everything to its end; nothing is left".formatted(run.id()));
+                throw new UsageError("--resume: run %s is already complete".formatted(run.id()));
             }
             FormerCommand former = FormerCommand.of(run.started());
             former.into(ssh);

@@ -10,45 +10,45 @@ import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Option;
 
-/** How carefully nodes are changed: the same for {@code fix} and {@code undo}. */
+/** The rollout options shared by {@code fix} and {@code undo}. */
 final class FixOptions {
 
-    /** Stands for a name that was not given; no cluster is called so. */
+    /** Placeholder for an omitted cluster name. It is not a valid cluster name. */
     private static final String ASK = "?";
 
     @Option(
             names = {"-C", "--check"},
-            description = "dry run: show the plan and change nothing")
+            description = "Dry run: show the plan without changing anything")
     boolean check;
 
     @Option(
             names = {"-D", "--diff"},
-            description = "show the difference of each file (always shown before holdfast asks)")
+            description = "Show a diff for each file (always shown before the confirmation prompt)")
     boolean diff;
 
     @Option(
             names = {"-y", "--yes"},
-            description = "do not ask: for automation")
+            description = "Skip the confirmation prompt")
     boolean yes;
 
     @Option(
             names = "--serial",
             paramLabel = "N|N%|LIST",
             description =
-                    "so many nodes per batch, such as 1,5,20%% (default: all; never two nodes of a cluster at a time, and the first node alone)")
+                    "Nodes per batch, such as 1,5,20%% (default: all; the first node always runs alone, and members of a cluster run one at a time)")
     String serial = "";
 
     @Option(
             names = "--max-fail",
             paramLabel = "N|N%",
-            description = "go on until more than this have failed (default: ${DEFAULT-VALUE})")
+            description = "Stop when more than this many nodes have failed (default: ${DEFAULT-VALUE})")
     String maxFail = "0";
 
     @Option(
             names = "--confirm-timeout",
             paramLabel = "SECONDS",
             description =
-                    "after so long without a proof the node puts everything back by itself, 15 to 3600 (default: ${DEFAULT-VALUE})")
+                    "Roll back a change that is not verified within this time, 15 to 3600 (default: ${DEFAULT-VALUE})")
     int confirmTimeout = 60;
 
     @Option(
@@ -57,19 +57,19 @@ final class FixOptions {
             arity = "0..1",
             fallbackValue = ASK,
             description =
-                    "change members of CLUSTER although it is not quorate, or would not be without one; without a name it is asked for (repeatable)")
+                    "Change members of CLUSTER even if it has no quorum or would lose it without one node; prompts for the name if omitted (repeatable)")
     List<String> ignoreQuorum = new ArrayList<>();
 
-    /** Mistakes that can be told before anything is contacted. */
+    /** Validates the options before any node is contacted. */
     void validate() {
         if (confirmTimeout < 15 || confirmTimeout > 3600) {
-            throw new UsageError("--confirm-timeout takes 15 to 3600 seconds, not " + confirmTimeout);
+            throw new UsageError("--confirm-timeout must be 15 to 3600 seconds, not " + confirmTimeout);
         }
         batches();
         allowed();
         if (!check && !yes && !Boolean.getBoolean("holdfast.stdin.terminal")) {
             throw new UsageError(
-                    "nobody can be asked: standard input is not a terminal; use --check to look, or --yes to change without a question");
+                    "cannot prompt for confirmation: standard input is not a terminal; use --check to preview or --yes to apply the changes");
         }
     }
 
@@ -85,14 +85,14 @@ final class FixOptions {
         return Duration.ofSeconds(confirmTimeout);
     }
 
-    /** The clusters whose gate is open; one that was not named is asked for, typed in whole. */
+    /** Returns the clusters whose quorum check is overridden, prompting for the full name where it was omitted. */
     List<String> overrides(Terminal terminal) {
         List<String> names = new ArrayList<>();
         for (String name : ignoreQuorum) {
             names.add(
                     name.equals(ASK)
                             ? terminal.line(
-                                    "Without quorum a cluster can be lost. Type the name of the cluster to go on all the same: ")
+                                    "Changing a cluster without quorum can break it. Type the cluster name to continue: ")
                             : name);
         }
         return names;

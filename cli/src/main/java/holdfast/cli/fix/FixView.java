@@ -11,33 +11,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What became of each target, and the three lines at the end: what changed, what did not, how to undo. */
+/** Prints the outcome for each target, then a summary: what changed, what did not, and how to undo it. */
 final class FixView {
 
     private final Terminal terminal;
     private final PrintStream out;
+    private final boolean undoing;
     private final Map<String, List<String>> others;
 
-    /** @param aliases other names of what was changed */
-    FixView(Terminal terminal, PrintStream out, List<Alias> aliases) {
+    /**
+     * Creates the view.
+     *
+     * @param aliases other inventory names of the targets
+     * @param undoing whether the run is an undo
+     */
+    FixView(Terminal terminal, PrintStream out, List<Alias> aliases, boolean undoing) {
+        this.undoing = undoing;
         this.terminal = terminal;
         this.out = out;
         this.others = aliases.stream()
                 .collect(Collectors.groupingBy(Alias::of, Collectors.mapping(Alias::name, Collectors.toList())));
     }
 
-    /** @param run the run's id */
+    /**
+     * Prints the outcomes.
+     *
+     * @param run the run ID
+     */
     void show(String run, List<Outcome> outcomes) {
         for (Outcome outcome : outcomes) {
             out.println("%s %-12s %s".formatted(mark(outcome.state()), name(outcome), words(outcome)));
         }
         out.println();
-        out.println("changed:     " + names(outcomes, State.APPLIED));
-        out.println("not changed: " + unchanged(outcomes));
-        out.println("to undo:     " + undo(run, outcomes));
+        out.println((undoing ? "undone:      " : "changed:     ") + names(outcomes, State.APPLIED));
+        out.println((undoing ? "not undone:  " : "not changed: ") + unchanged(outcomes));
+        out.println((undoing ? "to redo:     " : "to undo:     ") + undo(run, outcomes));
     }
 
-    /** With its other names: whoever looks for one of them finds what became of it. */
+    /** Returns the target's name with its aliases, so that a search for any of them finds the outcome. */
     private String name(Outcome outcome) {
         String target = outcome.plan().target();
         List<String> also = others.getOrDefault(target, List.of());
@@ -70,32 +81,32 @@ final class FixView {
     private static String undo(String run, List<Outcome> outcomes) {
         String command = "%s undo %s".formatted(RunOptions.program(), run);
         if (outcomes.stream().anyMatch(outcome -> outcome.state() == State.UNCONFIRMED)) {
-            return command + "   (it asks the nodes that could not be read back, too)";
+            return command + "   (also queries the nodes whose state is unconfirmed)";
         }
         return outcomes.stream().anyMatch(outcome -> outcome.state() == State.APPLIED)
                 ? command
-                : "nothing is left to undo ('%s history %s' tells of this run)".formatted(RunOptions.program(), run);
+                : "nothing to undo (for details: %s history %s)".formatted(RunOptions.program(), run);
     }
 
     private static String words(Outcome outcome) {
-        // Part of it may come from the node.
+        // Part of the message may come from the node.
         String message = Clean.line(outcome.message());
         return switch (outcome.state()) {
             case APPLIED, UNCHANGED, NOT_TOUCHED -> message;
-            case ROLLED_BACK -> "put back as it was: " + message;
-            case UNCONFIRMED -> "A PERSON MUST LOOK: " + message;
-            case REFUSED -> "not touched: " + message;
+            case ROLLED_BACK -> "rolled back: " + message;
+            case UNCONFIRMED -> "MANUAL INTERVENTION REQUIRED: " + message;
+            case REFUSED -> "not changed: " + message;
         };
     }
 
     private static String label(State state) {
         return switch (state) {
             case APPLIED -> "changed";
-            case UNCHANGED -> "as it should be already";
-            case ROLLED_BACK -> "put back";
-            case UNCONFIRMED -> "not known, a person must look";
-            case REFUSED -> "not begun";
-            case NOT_TOUCHED -> "not touched, the run stopped before";
+            case UNCHANGED -> "already up to date";
+            case ROLLED_BACK -> "rolled back";
+            case UNCONFIRMED -> "unconfirmed, manual intervention required";
+            case REFUSED -> "not started";
+            case NOT_TOUCHED -> "skipped, run aborted";
         };
     }
 

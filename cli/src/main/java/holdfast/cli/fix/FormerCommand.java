@@ -18,15 +18,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /**
- * The options of a recorded run: what it was told about logins and about what is right holds for its undo too, from
- * whichever directory that is started.
+ * The options of a recorded run. Its connection and policy options also apply to its undo, from any working directory.
  */
 final class FormerCommand {
 
-    /** There was none. */
+    /** No recorded run. */
     static final FormerCommand NONE = new FormerCommand();
 
-    /** The verbs that change nodes, so that there is something to undo. */
+    /** The commands that change nodes and can be undone. */
     private static final List<Class<?>> CHANGING = List.of(FixCommand.class, UndoCommand.class, TokenCommand.class);
 
     private final List<Object> groups = new ArrayList<>();
@@ -34,7 +33,7 @@ final class FormerCommand {
 
     private FormerCommand() {}
 
-    /** None of its options where its command line is not understood any more. */
+    /** Reads the recorded options. If the command line can no longer be parsed, none are used. */
     static FormerCommand of(Entry.Started started) {
         FormerCommand former = new FormerCommand();
         if (started.options().isPresent()) {
@@ -43,7 +42,7 @@ final class FormerCommand {
             former.parse(words);
             started.directory().map(Path::of).ifPresent(directory -> former.directory = directory);
         } else {
-            // As earlier versions recorded it: what was typed, and where it was typed only by the inventory.
+            // Older versions recorded only the arguments, so infer the working directory from the inventory.
             former.parse(started.arguments());
             former.group(InventoryOptions.class)
                     .flatMap(inventory -> directory(inventory.sources, started.inventory()))
@@ -67,7 +66,7 @@ final class FormerCommand {
         }
     }
 
-    /** Groups of options lie in groups: those of {@code token create} are two below it. */
+    /** Collects mixins recursively: those of {@code token create} are nested two levels deep. */
     private void collect(CommandSpec spec) {
         for (CommandSpec mixin : spec.mixins().values()) {
             groups.add(mixin.userObject());
@@ -79,7 +78,7 @@ final class FormerCommand {
         return groups.stream().filter(type::isInstance).map(type::cast).findFirst();
     }
 
-    /** The directory in which a source was typed that is recorded with its whole path. */
+    /** Infers the working directory by comparing relative sources with their recorded absolute paths. */
     static Optional<Path> directory(List<String> typed, List<String> recorded) {
         for (int i = 0; i < Math.min(typed.size(), recorded.size()); i++) {
             try {
@@ -93,7 +92,7 @@ final class FormerCommand {
                     return Optional.ofNullable(directory);
                 }
             } catch (InvalidPathException e) {
-                // A list of hosts may be no path, and tells of no directory.
+                // A host list may not be a valid path, and implies no directory.
             }
         }
         return Optional.empty();
@@ -106,26 +105,26 @@ final class FormerCommand {
         group(TemplatesOption.class).ifPresent(templates -> templates.startedIn(start));
     }
 
-    /** What files that the inventory names are relative to. */
+    /** Returns the base directory for relative paths in the inventory. */
     Path directory() {
         return directory;
     }
 
-    /** With the key that an inventory names relative to the directory in which the run was started. */
+    /** Resolves the target's private key against the run's working directory. */
     Target located(Target target) {
         return target.withPrivateKey(target.privateKey().map(directory::resolve));
     }
 
-    /** Fills in how the run got into the nodes, where the command line leaves it open. */
+    /** Applies the recorded connection options that the command line does not set. */
     void into(SshOptionGroup ssh) {
         ssh.startedIn(Path.of("").toAbsolutePath());
         group(SshOptionGroup.class).ifPresent(ssh::unlessGiven);
     }
 
-    /** Fills in what was right for the run. */
+    /** Applies the recorded policy options. */
     void into(InventoryOptions inventory) {
         if (!inventory.sources.isEmpty()) {
-            // Another inventory names its files from here.
+            // Paths in a different inventory are relative to the current directory.
             directory = Path.of("").toAbsolutePath();
         }
         group(InventoryOptions.class).ifPresent(recorded -> {
@@ -134,7 +133,7 @@ final class FormerCommand {
         });
     }
 
-    /** Fills in the user's own templates. */
+    /** Applies the recorded custom templates. */
     void into(TemplatesOption templates) {
         group(TemplatesOption.class).ifPresent(templates::unlessGiven);
     }

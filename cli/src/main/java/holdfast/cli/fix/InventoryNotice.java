@@ -13,7 +13,11 @@ final class InventoryNotice {
 
     private InventoryNotice() {}
 
-    /** @param sources the inventory's files */
+    /**
+     * Returns the notice, if one is needed.
+     *
+     * @param sources the inventory files
+     */
     static Optional<String> after(List<Outcome> outcomes, List<String> sources) {
         List<Target> closed = outcomes.stream()
                 .filter(outcome -> outcome.state() == State.APPLIED)

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A plan for a person: what is written, run and reloaded on each node, what could break, and how it is proved. */
+/** Prints a plan: what is written, run and reloaded on each node, the risk, and how the change is verified. */
 final class PlanView {
 
     private final Terminal terminal;
@@ -29,7 +29,7 @@ final class PlanView {
     private final Duration confirm;
     private final Typed typed;
 
-    /** The long ones that were shown, and where: a fleet gets the same script on each node. */
+    /** Long diffs that were already shown, and for which target. A fleet gets the same script on every node. */
     private final Map<List<String>, String> shown = new HashMap<>();
 
     private static final int LONG = 20;
@@ -38,9 +38,11 @@ final class PlanView {
     private String current = "";
 
     /**
-     * @param diffs whether to show the difference of each file
-     * @param confirm how long a node waits for the confirmation
-     * @param typed what led to the plan
+     * Creates the view.
+     *
+     * @param diffs whether to show a diff for each file
+     * @param confirm how long a node waits for confirmation
+     * @param typed the command line that produced the plan
      */
     PlanView(Terminal terminal, PrintStream out, boolean diffs, Duration confirm, Typed typed) {
         this.typed = typed;
@@ -62,7 +64,7 @@ final class PlanView {
     }
 
     private void alias(Alias alias) {
-        String sentence = "%s; it is changed once, as %s".formatted(alias.words(), alias.of());
+        String sentence = "%s; it is changed only once, as %s".formatted(alias.words(), alias.of());
         Text.wrap(Clean.line(sentence, 500), terminal.columns()).forEach(out::println);
     }
 
@@ -89,13 +91,13 @@ final class PlanView {
         if (target.leftBy().isPresent()) {
             line(
                     "run",
-                    "the rollback that run %s left here when it was cut off: sh /var/lib/holdfast/%s/rollback"
+                    "the rollback script left by interrupted run %s: sh /var/lib/holdfast/%s/rollback"
                             .formatted(target.leftBy().get(), target.leftBy().get()));
             out.println();
             return;
         }
         if (!target.changes()) {
-            line("", "nothing to change: everything stands there as it should already");
+            line("", "nothing to change: already up to date");
             out.println();
             return;
         }
@@ -109,7 +111,7 @@ final class PlanView {
             }
             line(
                     "run",
-                    "%s   (%s; at most %d s)"
+                    "%s   (%s; timeout %d s)"
                             .formatted(
                                     script(command.command().strip()),
                                     command.purpose(),
@@ -120,44 +122,44 @@ final class PlanView {
         }
         target.reloads()
                 .forEach(reload -> line("reload", "%s   (%s)".formatted(plain(reload.command()), reload.purpose())));
-        target.validations().forEach(validate -> line("before", validate.purpose()));
+        target.validations().forEach(validate -> line("precheck", validate.purpose()));
         target.checks().stream()
                 .filter(PlannedCheck::judgedFirst)
                 .map(check -> check.check().id())
                 .distinct()
-                .forEach(check ->
-                        line("before", check + " is judged on the merged files, before any service reads them"));
+                .forEach(check -> line(
+                        "precheck", check + " is evaluated against the merged files before any service reads them"));
         target.rescues().forEach(rescue -> line("rescue", "%s   (%s)".formatted(rescue.command(), rescue.purpose())));
-        line("proof", proof(target));
+        line("verify", proof(target));
         line(
                 "risk",
                 target.guarded()
-                        ? "guarded: it can cut off access; a timer on the node puts everything back after %d s unless the proof succeeds"
+                        ? "guarded: could lock you out; a timer on the node rolls back after %d s unless the change is verified"
                                 .formatted(confirm.toSeconds())
-                        : "safe: no login to a node depends on it; a timer puts it back all the same should holdfast be cut off");
+                        : "safe: does not affect node logins; a timer still rolls back if holdfast loses the connection");
         target.notes().forEach(note -> line("note", note));
         out.println();
     }
 
     private String script(String text) {
         long lines = text.lines().count();
-        return diffs || lines <= LONG_SCRIPT ? text : "a script of %d lines, shown with --diff".formatted(lines);
+        return diffs || lines <= LONG_SCRIPT ? text : "%d-line script; use --diff to show it".formatted(lines);
     }
 
-    /** A service that does not run is left alone: that is said in words. */
+    /** Replaces the shell guard that skips a stopped service with plain words. */
     private static String plain(String command) {
         String rest = command.replaceFirst("^! systemctl is-active -q \\S+ \\|\\| ", "");
-        return rest.equals(command) ? command : rest + ", if it runs";
+        return rest.equals(command) ? command : rest + ", if running";
     }
 
     private void file(PlannedFile file) {
         String linked = file.named().equals(file.path()) ? "" : " (a link to %s)".formatted(file.path());
         if (file.keptOnNode()) {
-            line("replace", file.named() + linked + "   (by the command below; the node keeps a copy)");
+            line("replace", file.named() + linked + "   (by the command below; a backup stays on the node)");
             return;
         }
         if (!file.changes()) {
-            line("keep", file.named() + linked + "   (as it should be already)");
+            line("keep", file.named() + linked + "   (already up to date)");
             return;
         }
         line(
@@ -167,7 +169,7 @@ final class PlanView {
             List<String> diff = file.diff();
             String before = shown.getOrDefault(diff, "");
             if (diff.size() > LONG && !before.isEmpty()) {
-                out.println("    (the same as on %s)".formatted(before));
+                out.println("    (same diff as on %s)".formatted(before));
                 return;
             }
             shown.put(diff, current);
@@ -177,14 +179,14 @@ final class PlanView {
 
     private static String proof(TargetPlan target) {
         List<String> proofs = new ArrayList<>();
-        proofs.add("a new login by this run's user");
+        proofs.add("new login as this run's user");
         if (target.guarded()) {
             List<String> glass = target.verifiedOn().stream()
                     .flatMap(node -> node.policy().sshd().breakGlass().stream())
                     .distinct()
                     .toList();
             if (!glass.isEmpty()) {
-                proofs.add("%s by key to root".formatted(String.join(", ", glass)));
+                proofs.add("SSH key login and root access for %s".formatted(String.join(", ", glass)));
             }
             proofs.add(
                     target.peers().others().isEmpty()
@@ -196,7 +198,7 @@ final class PlanView {
                 .distinct()
                 .toList();
         if (!checks.isEmpty()) {
-            proofs.add("%s once more".formatted(String.join(", ", checks)));
+            proofs.add("re-check %s".formatted(String.join(", ", checks)));
         }
         return String.join("; ", proofs);
     }
@@ -205,7 +207,7 @@ final class PlanView {
         if (refusals.isEmpty()) {
             return;
         }
-        out.println(terminal.bold("not mended here"));
+        out.println(terminal.bold("not fixed automatically"));
         Steps steps = new Steps(terminal, out, " ".repeat(11) + Steps.bullet(terminal), typed);
         for (Refusal refusal : refusals) {
             line(Clean.line(refusal.target(), 40), refusal.check() + "  " + refusal.why());

@@ -40,26 +40,27 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Puts back what a run changed, with the same care as it was changed. */
+/** Undoes the changes of a run, with the same safeguards as a fix. */
 @Command(
         name = "undo",
-        description = "Puts back what a run changed: armed, proved, and only where nobody has changed it since.",
+        description =
+                "Undo the changes of a run, with a rollback timer and verification. Anything modified since is left alone.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:everything is back",
-            "1:something was refused or not begun",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
-            "3:a node could not be reached or told",
-            "4:the undo failed, and the node is as it was",
-            "5:a person must look",
+            "0:all changes were undone",
+            "1:a change was refused or not started",
+            "2:usage, inventory or policy error; no node was contacted",
+            "3:a node is unreachable or a result is unknown",
+            "4:the undo failed and was rolled back",
+            "5:outcome not confirmed; manual intervention required",
             "130:interrupted"
         },
         footer = {
             "",
-            "Without -i the inventory of that run is used, and its policy and way to log in (-u, -b, -K, --private-key, -F) where none is given. A run that was cut off is put back by the rollback that it left on the node. 'holdfast history' lists the runs; last is the newest one that changed something.",
+            "The run's inventory, policy and connection options (-u, -b, -K, --private-key, -F) are reused unless you specify others. An interrupted run is undone with the rollback script it left on the node. 'holdfast history' lists the runs; 'last' is the latest run that changed something.",
             "",
             "Examples:",
             "  holdfast undo last --check --diff",
@@ -67,11 +68,8 @@ import picocli.CommandLine.Spec;
         })
 public final class UndoCommand implements Callable<Integer> {
 
-    @Parameters(
-            index = "0",
-            paramLabel = "RUN",
-            description = "last, the run's id, or its beginning where no other has it")
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @Parameters(index = "0", paramLabel = "RUN", description = "Run ID, a unique prefix of one, or 'last'")
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private String wanted;
 
     @Mixin
@@ -90,7 +88,7 @@ public final class UndoCommand implements Callable<Integer> {
     private StoreOptions store;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     private final Environment environment;
@@ -123,11 +121,11 @@ public final class UndoCommand implements Callable<Integer> {
         List<String> gates = fixing.overrides(screen);
         Notices notices = new Notices(environment, options.screen.quiet);
         Consumer<String> facts = notices.once(options.verbose());
-        // What is changed is said each time.
+        // Always show which inventory and policy a changing command uses.
         inventory.chosen().forEach(notices);
         loaded.notices(hosts).forEach(facts);
         if (wanted.equals(RunLookup.LAST)) {
-            notices.accept("the last run that changed something is %s, a %s by %s"
+            notices.accept("the latest run that changed something is %s (%s by %s)"
                     .formatted(
                             recorded.id(),
                             recorded.started().command(),
@@ -135,12 +133,12 @@ public final class UndoCommand implements Callable<Integer> {
         }
         Map<String, String> overtaken = overtaken(recorded);
         overtaken.forEach((target, later) -> notices.accept(
-                "%s: run %s is undone there already, and what stands there now is of run %s: undo that one"
+                "%s: run %s was already undone; the current state comes from run %s, so undo that run instead"
                         .formatted(target, recorded.id(), later)));
         Sessions sessions = ssh.sessions(notices);
         Instant started = environment.now();
         String id = RunOptions.runId(started);
-        // All of the inventory: a cluster's change is proved on its other members too.
+        // Use the entire inventory: a cluster-wide change is verified on the other members too.
         List<Assignment> assignments = ssh.assignments(loaded.hosts(), notices, facts).stream()
                 .map(node -> new Assignment(former.located(node.target()), node.policy()))
                 .toList();
@@ -188,7 +186,7 @@ public final class UndoCommand implements Callable<Integer> {
                     ? environment.runs().last()
                     : environment.runs().read(wanted);
             if (run.started().check()) {
-                throw new UsageError("%s was a dry run: it has changed nothing".formatted(run.id()));
+                throw new UsageError("run %s was a dry run and changed nothing".formatted(run.id()));
             }
             return run;
         } catch (JournalException e) {
@@ -196,7 +194,7 @@ public final class UndoCommand implements Callable<Integer> {
         }
     }
 
-    /** The targets that were put back and changed again since, with the run that did that last. */
+    /** Returns the targets that were undone and changed again later, with the latest run that changed each. */
     private Map<String, String> overtaken(RecordedRun run) {
         try {
             Map<String, String> overtaken = new TreeMap<>();
@@ -211,7 +209,7 @@ public final class UndoCommand implements Callable<Integer> {
         }
     }
 
-    /** The nodes that something was put back on, with what that was; a cluster's changes at the node that made them. */
+    /** Returns the undone changes by node. A cluster-wide change is listed under the node that executed it. */
     private static List<NodeResult> nodes(Plan plan, List<Outcome> outcomes) {
         return plan.targets().stream()
                 .map(target -> new NodeResult(

@@ -1,4 +1,4 @@
-/** {@code fix} and {@code undo}: the verbs that change nodes. */
+/** The {@code fix} and {@code undo} commands, which change nodes. */
 @NullMarked
 package holdfast.cli.fix;
 

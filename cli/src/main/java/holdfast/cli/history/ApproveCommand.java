@@ -13,6 +13,7 @@ import holdfast.result.Finding;
 import holdfast.result.Run;
 import holdfast.store.StoreException;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -21,31 +22,31 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Says that the state which a run found is the one that is wanted. */
+/** Marks the state that a run found as the desired state. */
 @Command(
         name = "approve",
-        description = "Marks a stored run as the approved state, which later scans are compared with.",
+        description = "Approve a stored run as the baseline for later scans.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         footer = {
             "",
-            "Approving accepts nothing that fails: it goes on failing. Who accepts a failure until a day writes a waiver.",
+            "Approving a run does not accept its failures. To accept a failure until a given date, add a waiver to the policy.",
             "",
             "Examples:",
-            "  holdfast approve last --why 'after the hardening of November'",
+            "  holdfast approve last --why 'after the November hardening'",
             "  holdfast approve 20261122T045259Z-a1b2c3 --why 'change 4711'",
             "  holdfast scan -i fleet.yml --since approved --fail-on-drift"
         })
 public final class ApproveCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "RUN", description = "last, a run's id, or the beginning of it")
+    @Parameters(paramLabel = "RUN", description = "Run ID, a unique prefix of one, or 'last'")
     private String wanted = "";
 
-    @Option(names = "--why", required = true, paramLabel = "TEXT", description = "why this is the wanted state")
+    @Option(names = "--why", required = true, paramLabel = "TEXT", description = "Reason for the approval")
     private String why = "";
 
-    @Option(names = "--who", paramLabel = "NAME", description = "who approves it (default: the local user)")
+    @Option(names = "--who", paramLabel = "NAME", description = "Name of the approver (default: the local user)")
     @Nullable
     private String who;
 
@@ -64,21 +65,22 @@ public final class ApproveCommand implements Callable<Integer> {
     public Integer call() {
         String name = who == null ? Operator.name() : who.strip();
         if (why.isBlank() || name.isBlank()) {
-            throw new UsageError("an approval has a reason and a name: --why 'after the change 4711'");
+            throw new UsageError("an approval requires a reason and an approver, for example: --why 'change 4711'");
         }
         if (wanted.equals(RunLookup.APPROVED) || wanted.contains("/") || wanted.endsWith(".json")) {
-            throw new UsageError("approve takes a stored run: last, or an id that 'holdfast history' lists");
+            throw new UsageError("only a stored run can be approved: specify 'last' or an ID from 'holdfast history'");
         }
         try (Archive archive = Archive.existing(options, new Notices(environment, false))) {
             Run run = archive.runs().run(wanted);
             if (!run.command().equals("scan")) {
-                throw new UsageError("%s is a %s; approve a scan, which tells the state of everything that was selected"
-                        .formatted(run.id(), Clean.line(run.command(), 20)));
+                throw new UsageError(
+                        "run %s was created by '%s'; only a scan can be approved, because it records the state of everything selected"
+                                .formatted(run.id(), Clean.line(run.command(), 20)));
             }
             archive.store().approve(run.id(), name, why, environment.now());
             Counts counts = run.counts();
             terminal.out()
-                    .println("approved %s of %s by %s: %s"
+                    .println("approved run %s (started %s) by %s: %s"
                             .formatted(
                                     run.id(),
                                     run.startedAt().truncatedTo(ChronoUnit.SECONDS),
@@ -88,9 +90,9 @@ public final class ApproveCommand implements Callable<Integer> {
             boolean part = !whole.equals(run.context().series());
             terminal.out().println("  " + Clean.line(run.context().series(), 300));
             terminal.out()
-                    .println("  %d nodes; %d pass, %d fail, %d cannot be told, %d waived"
+                    .println("  %s; %d passed, %d failed, %d unknown, %d waived"
                             .formatted(
-                                    counts.nodes(),
+                                    Plural.count(counts.nodes(), "node"),
                                     counts.of(Finding.Status.PASS),
                                     counts.of(Finding.Status.FAIL),
                                     counts.of(Finding.Status.UNKNOWN),
@@ -98,14 +100,14 @@ public final class ApproveCommand implements Callable<Integer> {
             terminal.out()
                     .println(
                             part
-                                    ? "  it looked at a part only (%s): scans of the same part are compared with it, others are not"
+                                    ? "  partial scan (%s): only scans with the same selection are compared with it"
                                             .formatted(Clean.line(
                                                     run.context()
                                                             .series()
                                                             .substring(whole.length())
                                                             .strip(),
                                                     200))
-                                    : "  scans with --since approved tell what differs from that");
+                                    : "  use --since approved to compare later scans with this run");
             return 0;
         } catch (StoreException e) {
             throw new UsageError(e.why());

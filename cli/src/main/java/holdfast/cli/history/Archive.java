@@ -18,8 +18,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The stored runs, for one command. Where nobody asked for a certain store and the usual one cannot be used, a run goes
- * on without it, and that is told; whoever named a store, or needs it for what he asked, gets no run without it.
+ * One command's access to the history database. If the default database is unavailable, the run continues without it
+ * and prints a warning. If the database was specified explicitly or the command requires it, the run fails.
  */
 public final class Archive implements AutoCloseable {
 
@@ -29,7 +29,11 @@ public final class Archive implements AutoCloseable {
     private boolean broken;
     private boolean incomplete;
 
-    /** @param counted whether the caller relies on it, so that a run which cannot be stored is a failure */
+    /**
+     * Creates the archive.
+     *
+     * @param counted whether failing to store a run makes the command fail
+     */
     private Archive(Optional<Store> store, Notices notices, boolean counted) {
         this.store = store;
         this.notices = notices;
@@ -37,15 +41,15 @@ public final class Archive implements AutoCloseable {
     }
 
     /**
-     * The store that was asked for, or the usual one.
+     * Opens the specified or default database.
      *
-     * @param needed whether what was asked for cannot be done without it
-     * @throws UsageError when a store that was named or is needed cannot be used
+     * @param needed whether the command requires it
+     * @throws UsageError if a specified or required database is unavailable
      */
     public static Archive open(StoreOptions options, boolean needed, Notices notices) {
         if (options.none()) {
             if (needed) {
-                throw new UsageError("--store none keeps nothing, and what you ask for needs the runs before");
+                throw new UsageError("this operation requires earlier runs, but --store none disables the history");
             }
             return new Archive(Optional.empty(), notices, false);
         }
@@ -56,16 +60,16 @@ public final class Archive implements AutoCloseable {
             if (needed || options.named()) {
                 throw new UsageError(why);
             }
-            notices.trouble("this run will not be stored (--store none says that it need not be): " + why);
+            notices.trouble("this run will not be stored (use --store none to suppress this warning): " + why);
             return new Archive(Optional.empty(), notices, false);
         }
     }
 
     /**
-     * The store that was asked for, or the usual one, for a verb that only reads: none is made.
+     * Opens the specified or default database for a read-only command, without creating it.
      *
-     * @param wanted the runs that it is opened for; reports in files need no store
-     * @throws UsageError when there is none, or it cannot be used
+     * @param wanted the requested runs; report files need no database
+     * @throws UsageError if the database is missing or unavailable
      */
     public static Archive existing(StoreOptions options, Notices notices, String... wanted) {
         boolean onlyFiles = wanted.length > 0 && Stream.of(wanted).allMatch(RunLookup::isFile);
@@ -73,7 +77,7 @@ public final class Archive implements AutoCloseable {
             return new Archive(Optional.empty(), notices, false);
         }
         if (!options.none() && !options.address().exists()) {
-            throw new UsageError("there is no history in %s: runs are stored by 'holdfast scan'"
+            throw new UsageError("no history found in %s; run 'holdfast scan' first"
                     .formatted(Clean.line(options.address().text(), 300)));
         }
         return open(options, true, notices);
@@ -86,17 +90,17 @@ public final class Archive implements AutoCloseable {
                 store.get().close();
             }
         } catch (StoreException e) {
-            // What was added is committed already.
+            // Everything added is already committed.
             notices.trouble(e.why());
         }
     }
 
-    /** The store; only where it was needed. */
+    /** Returns the database. Call only if it was opened as required. */
     public Store store() {
-        return store.orElseThrow(() -> new UsageError("there is no store"));
+        return store.orElseThrow(() -> new UsageError("no history database is available"));
     }
 
-    /** Whether a run that has to be stored could not be stored, or lacks what its shards should have told. */
+    /** Whether a run that must be stored could not be stored, or is missing shard results. */
     public boolean broken() {
         return incomplete || (counted && broken);
     }
@@ -122,15 +126,15 @@ public final class Archive implements AutoCloseable {
     }
 
     /**
-     * Stores a run. What goes wrong is told; the run's result is not lost for it.
+     * Stores a run. Errors are reported and do not discard the run's result.
      *
-     * @param journal the id of its journal, where it has one
+     * @param journal the ID of its journal, if any
      */
     public void keep(Run run, Optional<String> journal) {
         keep(journal, (open, end) -> open.add(run, end));
     }
 
-    /** Stores that something was done which has a journal and no findings. */
+    /** Stores an operation that has a journal but no findings. */
     public void keepOperation(Run run, String journal) {
         keep(Optional.of(journal), (open, end) -> open.addWithoutReport(run, end));
     }
@@ -150,23 +154,23 @@ public final class Archive implements AutoCloseable {
             addition.to(store.get(), end);
         } catch (JournalException e) {
             broken = true;
-            notices.trouble("the run could not be stored, since its journal cannot be read back: " + e.why());
+            notices.trouble("failed to store the run because its journal is unreadable: " + e.why());
         } catch (StoreException e) {
             broken = true;
-            notices.trouble("the run could not be stored: " + e.why());
+            notices.trouble("failed to store the run: " + e.why());
         }
     }
 
     /**
-     * What earlier scans left for one that is made now.
+     * Returns the data that earlier scans stored for this one.
      *
-     * @param deep whether cached results are ignored
+     * @param deep whether to ignore cached results
      */
     public StoredPast past(boolean deep) {
         return new StoredPast(store, notices, deep);
     }
 
-    /** Remembers who used the API of each cluster, for the scans to come. */
+    /** Stores each cluster's API usage for later scans. */
     public void remember(Map<String, ApiUse> uses) {
         if (store.isEmpty() || uses.isEmpty()) {
             return;
@@ -177,7 +181,7 @@ public final class Archive implements AutoCloseable {
             store.get().uses().remember(seen, notices.environment().now());
         } catch (StoreException e) {
             broken = true;
-            notices.trouble("who used the API could not be stored: " + e.why());
+            notices.trouble("failed to store API usage: " + e.why());
         }
     }
 }

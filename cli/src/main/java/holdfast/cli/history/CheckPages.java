@@ -10,12 +10,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What reports say of the checks themselves. */
+/** Provides the check descriptions for reports. */
 final class CheckPages {
 
     private CheckPages() {}
 
-    /** The pages of these checks, by id, in the catalogue's order; what another version asked is left out. */
+    /** Returns the pages of these checks by ID, in catalog order. Checks that this version lacks are omitted. */
     static Map<String, CheckPage> of(Collection<String> ids) {
         Map<String, CheckPage> pages = new LinkedHashMap<>();
         for (Check<?> check : Catalogue.ALL) {

@@ -30,16 +30,14 @@ import picocli.CommandLine.Parameters;
 /** Lists the runs so far with their trend, or shows one. */
 @Command(
         name = "history",
-        description =
-                "Lists the runs so far, newest last, and how they went; with a RUN shows what it found and changed, "
-                        + "and how to undo it.",
+        description = "List past runs, newest last, or show one run's findings, changes and undo command.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         subcommands = {HistoryExportCommand.class, HistoryVerifyCommand.class, HistoryPruneCommand.class},
         footer = {
             "",
-            "What runs changed is kept in $XDG_STATE_HOME/holdfast/runs, or ~/.local/state/holdfast/runs; what they found in history.db beside it, or where --store says.",
+            "Changes are journaled in $XDG_STATE_HOME/holdfast/runs (default: ~/.local/state/holdfast/runs). Findings are stored in history.db next to that directory, or in the database set with --store.",
             "",
             "Examples:",
             "  holdfast history",
@@ -50,25 +48,25 @@ import picocli.CommandLine.Parameters;
         })
 public final class HistoryCommand implements Callable<Integer> {
 
-    @Parameters(arity = "0..1", paramLabel = "RUN", description = "last, a run's id, or the beginning of it")
+    @Parameters(arity = "0..1", paramLabel = "RUN", description = "Run ID, a unique prefix of one, or 'last'")
     @Nullable
     private String run;
 
     @Option(
             names = {"-n", "--last"},
             paramLabel = "N",
-            description = "only the newest N (default: ${DEFAULT-VALUE})",
+            description = "Show only the latest N runs (default: ${DEFAULT-VALUE})",
             defaultValue = "50")
     private int last = 50;
 
     @Option(
             names = "--series",
             paramLabel = "SERIES",
-            description = "only runs of this series ('holdfast history' names them)")
+            description = "Show only runs in this series, as listed by 'holdfast history'")
     @Nullable
     private String series;
 
-    @Option(names = "--command", paramLabel = "VERB", description = "only runs of this verb, such as scan")
+    @Option(names = "--command", paramLabel = "COMMAND", description = "Show only runs of this command, such as scan")
     @Nullable
     private String command;
 
@@ -89,7 +87,7 @@ public final class HistoryCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (last < 1) {
-            throw new UsageError("--last takes a number from 1, not %d".formatted(last));
+            throw new UsageError("--last must be at least 1, not %d".formatted(last));
         }
         Runs runs = environment.runs();
         try (Opened opened = open()) {
@@ -112,12 +110,12 @@ public final class HistoryCommand implements Callable<Integer> {
                 : List.of();
         List<HistoryEntry> all = HistoryEntry.of(runs.all(broken -> {}), stored);
         if (all.isEmpty()) {
-            throw new UsageError("no runs are recorded in " + runs.directory());
+            throw new UsageError("no runs recorded in " + runs.directory());
         }
         return all.getLast().id();
     }
 
-    /** A store, where there is one. */
+    /** An optional open database. */
     private record Opened(Optional<Store> store) implements AutoCloseable {
         @Override
         public void close() throws StoreException {
@@ -127,7 +125,7 @@ public final class HistoryCommand implements Callable<Integer> {
         }
     }
 
-    /** A store that was not asked for and cannot be read hides no journal: it is told. */
+    /** Opens the database. If the default one is unreadable, prints a note so that the journals can still be listed. */
     private Opened open() throws StoreException {
         try {
             return new Opened(store.existing());
@@ -144,7 +142,7 @@ public final class HistoryCommand implements Callable<Integer> {
         terminal.err().println("note: " + Clean.line(text, 600));
     }
 
-    /** A broken journal hides no other, and is no reason to fail: it is told. */
+    /** Lists the runs. A damaged journal produces a note and does not hide the others. */
     private void list(Runs runs, Optional<Store> opened) throws JournalException, StoreException {
         List<RecordedRun.Summary> recorded = runs.all(broken -> note(broken.why())).stream()
                 .filter(one -> command == null || one.started().command().equals(command))
@@ -156,7 +154,7 @@ public final class HistoryCommand implements Callable<Integer> {
             stored = opened.get().list(filter);
         }
         List<HistoryEntry> all = HistoryEntry.of(recorded, stored).stream()
-                // What is not stored has no series.
+                // Only stored runs have a series.
                 .filter(one -> series == null || one.stored().isPresent())
                 .toList();
         int left = Math.max(0, all.size() - last);
@@ -164,11 +162,11 @@ public final class HistoryCommand implements Callable<Integer> {
         if (format.json()) {
             terminal.out().print(HistoryJson.list(shown));
         } else if (shown.isEmpty() && (series != null || command != null)) {
-            terminal.out().println("no run is of that series or verb; 'holdfast history' names them");
+            terminal.out().println("no runs match that series or command; run 'holdfast history' to list all runs");
         } else if (shown.isEmpty()) {
             terminal.out()
-                    .println("no runs are recorded in "
-                            + Clean.line(runs.directory().toString()));
+                    .println(
+                            "no runs recorded in " + Clean.line(runs.directory().toString()));
             terminal.out().println("next: %s scan -i INVENTORY".formatted(RunOptions.program()));
         } else {
             HistoryView view = new HistoryView(terminal, store.typed());
@@ -203,7 +201,7 @@ public final class HistoryCommand implements Callable<Integer> {
             recorded = runs.read(exact.map(StoredRun::id).orElse(wanted));
         } catch (JournalException e) {
             Optional<StoredRun> only = exact.isPresent() || stored.size() != 1 ? exact : Optional.of(stored.getFirst());
-            // A journal that is there and cannot be believed is told, whatever the store says of its run.
+            // Report a damaged journal even if the database has the run.
             if (only.isPresent() && !runs.ids().contains(only.get().id())) {
                 show(only.get());
                 return;
@@ -215,7 +213,7 @@ public final class HistoryCommand implements Callable<Integer> {
             Optional<StoredRun> other =
                     stored.stream().filter(one -> !one.id().equals(id)).findFirst();
             if (other.isPresent()) {
-                throw new UsageError("the run '%s' is not the only one that begins so: %s, %s"
+                throw new UsageError("run ID prefix '%s' is ambiguous: %s, %s"
                         .formatted(wanted, id, other.get().id()));
             }
         }

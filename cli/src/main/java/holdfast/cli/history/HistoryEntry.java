@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A run in the list: from its journal, from the store, or from both; never from neither.
+ * A run from its journal, from the history database, or from both.
  *
- * @param id the run's id
- * @param recorded what its journal tells
- * @param stored what the store tells
+ * @param id the run ID
+ * @param recorded the journal's summary
+ * @param stored the database record
  */
 record HistoryEntry(String id, Optional<RecordedRun.Summary> recorded, Optional<StoredRun> stored) {
 
-    /** Both lists in one, oldest first. */
+    /** Merges both lists, oldest first. */
     static List<HistoryEntry> of(List<RecordedRun.Summary> recorded, List<StoredRun> stored) {
         Map<String, StoredRun> byId = new HashMap<>();
         stored.forEach(run -> byId.put(run.id(), run));

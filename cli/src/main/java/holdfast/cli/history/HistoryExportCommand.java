@@ -23,10 +23,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The stored runs for other programs. */
+/** Exports the stored runs for other programs. */
 @Command(
         name = "export",
-        description = "Writes the stored runs as JSON Lines: a line for each, oldest first.",
+        description = "Export the stored runs as JSON Lines, one run per line, oldest first.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
@@ -41,21 +41,23 @@ final class HistoryExportCommand implements Callable<Integer> {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
-            description = "where it goes (default: standard output)")
+            description = "Output file (default: standard output)")
     @Nullable
     private Path output;
 
-    @Option(names = "--force", description = "replace FILE")
+    @Option(names = "--force", description = "Overwrite FILE if it exists")
     private boolean force;
 
-    @Option(names = "--full", description = "whole reports, as --report json writes them, in place of their heads")
+    @Option(
+            names = "--full",
+            description = "Export complete reports, as written by --report json, instead of summaries")
     private boolean full;
 
-    @Option(names = "--series", paramLabel = "SERIES", description = "only runs of this series")
+    @Option(names = "--series", paramLabel = "SERIES", description = "Export only runs in this series")
     @Nullable
     private String series;
 
-    @Option(names = "--command", paramLabel = "VERB", description = "only runs of this verb")
+    @Option(names = "--command", paramLabel = "COMMAND", description = "Export only runs of this command")
     @Nullable
     private String command;
 
@@ -98,12 +100,12 @@ final class HistoryExportCommand implements Callable<Integer> {
         } catch (StoreException e) {
             throw new UsageError(e.why());
         } catch (IOException | UncheckedIOException e) {
-            throw new UsageError("the export cannot be written: " + e.getMessage());
+            throw new UsageError("cannot write the export: " + e.getMessage());
         }
         return 0;
     }
 
-    /** A run that cannot be read, seen from inside of a write. */
+    /** Carries a failure to read a run out of the write callback. */
     private static final class Unreadable extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final StoreException problem;

@@ -16,14 +16,14 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Recorded runs as JSON; cleaned as on the screen, since it may be printed to one. */
+/** Renders recorded runs as JSON. Text is sanitized because the output may go to a terminal. */
 final class HistoryJson {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private HistoryJson() {}
 
-    /** An array with an object for each run. */
+    /** Returns an array with one object per run. */
     static String list(List<HistoryEntry> runs) {
         ArrayNode array = MAPPER.createArrayNode();
         runs.forEach(run -> {
@@ -37,7 +37,7 @@ final class HistoryJson {
         return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(array) + "\n";
     }
 
-    /** A run that has no journal here: the fields of the list. */
+    /** Returns the summary fields of a run that has no local journal. */
     static String one(StoredRun run) {
         ObjectNode json = MAPPER.createObjectNode();
         unrecorded(json, run);
@@ -45,7 +45,7 @@ final class HistoryJson {
         return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(json) + "\n";
     }
 
-    /** The fields of the list on one line, with a line feed. */
+    /** Returns the summary fields on one line, followed by a newline. */
     static String line(StoredRun run) {
         ObjectNode json = MAPPER.createObjectNode();
         unrecorded(json, run);
@@ -98,7 +98,7 @@ final class HistoryJson {
         }
     }
 
-    /** One run: the fields of the list, and everything else. */
+    /** Returns the summary fields and all details of one run. */
     static String one(RecordedRun run, Optional<StoredRun> stored) {
         ObjectNode json = MAPPER.createObjectNode();
         Entry.Started started = run.started();

@@ -25,12 +25,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Removes old runs from the store. */
+/** Removes old runs from the history database. */
 @Command(
         name = "prune",
         description = {
-            "Removes old runs from the history, and what no other run needs.",
-            "Approved runs, and the newest of each series, are always kept; so are journals, which an undo needs."
+            "Remove old runs, and data that only they use, from the history.",
+            "Approved runs, the latest run of each series, and the journals needed for undo are always retained."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
@@ -45,17 +45,20 @@ final class HistoryPruneCommand implements Callable<Integer> {
 
     private static final Pattern DAYS = Pattern.compile("([1-9][0-9]{0,5})d");
 
-    @Option(names = "--keep", paramLabel = "DAYSd", description = "keep what is not older, such as 365d")
+    @Option(names = "--keep", paramLabel = "DAYSd", description = "Retain runs up to this age, such as 365d")
     @Nullable
     private String keep;
 
-    @Option(names = "--keep-last", paramLabel = "N", description = "keep the newest N of each series and verb")
+    @Option(
+            names = "--keep-last",
+            paramLabel = "N",
+            description = "Retain the latest N runs of each series and command")
     @Nullable
     private Integer keepLast;
 
     @Option(
             names = {"-y", "--yes"},
-            description = "do not ask")
+            description = "Skip the confirmation prompt")
     private boolean yes;
 
     @Mixin
@@ -103,10 +106,10 @@ final class HistoryPruneCommand implements Callable<Integer> {
         if (!yes) {
             String answer;
             try {
-                answer = terminal.line("Remove? It cannot be undone. [y/N] ");
+                answer = terminal.line("Remove these runs? This cannot be undone. [y/N] ");
             } catch (UsageError e) {
                 throw new UsageError(
-                        "nothing was removed: nobody can be asked; say --yes to remove without a question");
+                        "nothing was removed: cannot prompt for confirmation; use --yes to skip the prompt");
             }
             if (!answer.equalsIgnoreCase("y") && !answer.equalsIgnoreCase("yes")) {
                 terminal.out().println("nothing was removed");
@@ -114,17 +117,17 @@ final class HistoryPruneCommand implements Callable<Integer> {
             }
         }
         int removed = store.pruner().prune(rule, Operator.name(), now).size();
-        terminal.out().println(Plural.count(removed, "run was removed", "runs were removed"));
+        terminal.out().println(Plural.count(removed, "run removed", "runs removed"));
         return 0;
     }
 
     private Keep rule(Instant now) {
         if ((keep == null) == (keepLast == null)) {
-            throw new UsageError("say what is kept: --keep 365d, or --keep-last 100");
+            throw new UsageError("specify exactly one retention rule, such as --keep 365d or --keep-last 100");
         }
         if (keepLast != null) {
             if (keepLast < 1) {
-                throw new UsageError("--keep-last takes a number from 1, not %d".formatted(keepLast));
+                throw new UsageError("--keep-last must be at least 1, not %d".formatted(keepLast));
             }
             return new Keep.Last(keepLast);
         }
@@ -134,8 +137,8 @@ final class HistoryPruneCommand implements Callable<Integer> {
                 return new Keep.Since(now.minus(Duration.ofDays(Integer.parseInt(days.group(1)))));
             }
         } catch (DateTimeException e) {
-            // Told below.
+            // Reported below.
         }
-        throw new UsageError("--keep takes a number of days such as 365d, not '%s'".formatted(keep));
+        throw new UsageError("--keep expects a number of days, such as 365d, not '%s'".formatted(keep));
     }
 }

@@ -25,28 +25,27 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Whether the history is as it was written. */
+/** Verifies that the history has not been modified. */
 @Command(
         name = "verify",
-        description =
-                "Recomputes the chain of the history and of the journals here, and names what was changed or is missing.",
+        description = "Verify the hash chains of the history and local journals, and list modified or missing records.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:intact",
-            "1:something was changed or is missing",
-            "2:a mistake in the command line",
-            "3:it could not be read"
+            "1:records are modified or missing",
+            "2:usage error",
+            "3:the history could not be read"
         },
         footer = {
             "",
-            "What it proves, and what it cannot: docs/history.md",
+            "See docs/history.md for what this can and cannot detect.",
             "",
             "Examples:",
             "  holdfast history verify",
-            "  holdfast history verify --head DIGEST    # is what was noted down elsewhere still in it?"
+            "  holdfast history verify --head DIGEST    # check against a digest saved earlier"
         })
 final class HistoryVerifyCommand implements Callable<Integer> {
 
@@ -54,7 +53,10 @@ final class HistoryVerifyCommand implements Callable<Integer> {
     private static final int FAULTS = 1;
     private static final int UNKNOWN = 3;
 
-    @Option(names = "--head", paramLabel = "DIGEST", description = "also look for this digest, noted down before")
+    @Option(
+            names = "--head",
+            paramLabel = "DIGEST",
+            description = "Also verify that the history contains this previously saved digest")
     @Nullable
     private String head;
 
@@ -72,8 +74,7 @@ final class HistoryVerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (head != null && !head.matches("[0-9a-f]{64}")) {
-            throw new UsageError(
-                    "--head takes a digest of 64 hexadecimal digits, as 'holdfast history verify' prints it");
+            throw new UsageError("--head expects 64 hexadecimal digits, as printed by 'holdfast history verify'");
         }
         String where = options.address().text();
         Runs runs = environment.runs();
@@ -105,7 +106,9 @@ final class HistoryVerifyCommand implements Callable<Integer> {
             faults.add(new Verification.Fault(
                     "the history",
                     "%s is missing%s"
-                            .formatted(where, witnessed.isPresent() ? ", and this controller has written to it" : "")));
+                            .formatted(
+                                    where,
+                                    witnessed.isPresent() ? ", although this controller has written to it" : "")));
         }
         int intact = 0;
         for (String id : runs.ids()) {
@@ -119,7 +122,8 @@ final class HistoryVerifyCommand implements Callable<Integer> {
             }
         }
         if (faults.isEmpty()) {
-            say("no runs are stored in %s; %d journals are intact".formatted(where, intact));
+            say("no runs are stored in %s; %s intact"
+                    .formatted(where, Plural.count(intact, "journal is", "journals are")));
             return INTACT;
         }
         return faults(faults);
@@ -127,21 +131,21 @@ final class HistoryVerifyCommand implements Callable<Integer> {
 
     private int tell(Verification found, String where) {
         found.notes().forEach(note -> terminal.err().println("note: " + Clean.line(note, 600)));
-        say("%s: %s with %s, %s, %s%s; %s as stored"
+        say("%s: %s with %s, %s, %s%s; %s verified"
                 .formatted(
                         where,
                         Plural.count(found.runs(), "run"),
                         Plural.count(found.findings(), "finding"),
                         Plural.count(found.approvals(), "approval"),
-                        Plural.count(found.prunings(), "pruning"),
-                        found.pruned() > 0 ? " of " + Plural.count(found.pruned(), "run") : "",
+                        Plural.count(found.prunings(), "prune operation"),
+                        found.pruned() > 0 ? " (%s removed)".formatted(Plural.count(found.pruned(), "run")) : "",
                         Plural.count(found.journals(), "journal")));
         found.head().ifPresent(digest -> say("head: " + Clean.line(digest, 80)));
         if (found.intact()) {
             say("intact");
             found.head()
-                    .ifPresent(
-                            digest -> say("next: note the head down elsewhere, and later run %s history verify --head "
+                    .ifPresent(digest -> say(
+                            "next: save the head digest off this machine, and verify it later with: %s history verify --head "
                                             .formatted(RunOptions.program())
                                     + digest
                                     + options.typed()));
@@ -153,8 +157,8 @@ final class HistoryVerifyCommand implements Callable<Integer> {
     private int faults(List<Verification.Fault> faults) {
         String mark = terminal.unicode() ? "✗" : "x";
         faults.forEach(fault -> say(Clean.line("%s %s: %s".formatted(mark, fault.where(), fault.what()), 1000)));
-        say("%s found; compare with a backup before anything else is done with this history"
-                .formatted(Plural.count(faults.size(), "fault")));
+        say("%s found; compare the history with a backup before using it again"
+                .formatted(Plural.count(faults.size(), "problem")));
         return FAULTS;
     }
 

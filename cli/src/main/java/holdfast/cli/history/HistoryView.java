@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Recorded runs as a person reads them. Everything that a journal says is cleaned: it quotes nodes. */
+/** Prints recorded runs. All journal text is sanitized because it quotes node output. */
 final class HistoryView {
 
     private static final int SHOWN = 3;
@@ -31,13 +31,17 @@ final class HistoryView {
     private final Terminal terminal;
     private final String store;
 
-    /** @param store the option that names it, where it was given */
+    /**
+     * Creates the view.
+     *
+     * @param store the {@code --store} option as typed, or empty
+     */
     HistoryView(Terminal terminal, String store) {
         this.store = store;
         this.terminal = terminal;
     }
 
-    /** A line for each, in the order in which they are given. */
+    /** Prints one line per run, in the given order. */
     void list(List<HistoryEntry> runs) {
         List<List<String>> rows = runs.stream()
                 .map(run -> List.of(
@@ -81,7 +85,7 @@ final class HistoryView {
                 + store);
     }
 
-    /** How each series went, for those with at least two runs, above the list. */
+    /** Prints the trend of each series that has at least two runs. */
     void trends(Map<String, List<TrendPoint>> series) {
         boolean any = false;
         for (Map.Entry<String, List<TrendPoint>> one : series.entrySet()) {
@@ -113,12 +117,12 @@ final class HistoryView {
                             arrow(),
                             failures.getLast()));
             if (shares.isEmpty()) {
-                say("  pass   nothing could be told");
+                say("  pass   no evaluated checks");
                 continue;
             }
             say(String.format(
                     Locale.ROOT,
-                    "  pass   %s  %.1f %% %s %.1f %%",
+                    "  pass   %s  %.1f%% %s %.1f%%",
                     Sparkline.of(shares, Collections.min(shares), 1, terminal.unicode()),
                     100 * shares.getFirst(),
                     arrow(),
@@ -133,7 +137,7 @@ final class HistoryView {
         return terminal.unicode() ? "→" : "->";
     }
 
-    /** A run that has no journal here: it changed nothing, or ran elsewhere. */
+    /** Prints a run without a local journal: it changed nothing, or ran on another machine. */
     void one(StoredRun run) {
         field("run", run.id());
         field("started", "%s by %s on %s".formatted(time(run.startedAt()), run.operator(), run.controller()));
@@ -145,7 +149,7 @@ final class HistoryView {
         stored(run);
     }
 
-    /** What the store knows of a run, and how to see it. */
+    /** Prints the database record of a run and the command that shows its report. */
     void stored(StoredRun run) {
         if (!run.series().isEmpty()) {
             field("series", run.series());
@@ -153,8 +157,9 @@ final class HistoryView {
         run.counts()
                 .ifPresent(counts -> field(
                         "findings",
-                        "%s; %d of %d nodes unreachable"
-                                .formatted(counts(counts), counts.unreachable(), counts.nodes())));
+                        "%s; %d of %s unreachable"
+                                .formatted(
+                                        counts(counts), counts.unreachable(), Plural.count(counts.nodes(), "node"))));
         run.approval()
                 .ifPresent(approval -> field(
                         "approved", "%s by %s: %s".formatted(time(approval.at()), approval.who(), approval.why())));
@@ -166,7 +171,7 @@ final class HistoryView {
 
     private static String counts(Counts counts) {
         StringBuilder text = new StringBuilder(
-                "%d pass, %d fail".formatted(counts.of(Finding.Status.PASS), counts.of(Finding.Status.FAIL)));
+                "%d passed, %d failed".formatted(counts.of(Finding.Status.PASS), counts.of(Finding.Status.FAIL)));
         if (counts.of(Finding.Status.UNKNOWN) > 0) {
             text.append(", %d unknown".formatted(counts.of(Finding.Status.UNKNOWN)));
         }
@@ -177,13 +182,13 @@ final class HistoryView {
     }
 
     /**
-     * Everything about one.
+     * Prints all details of a run.
      *
-     * @param undone what was put back since, by target
+     * @param undone the changes undone since, by target
      */
     void one(RecordedRun run, Map<String, Runs.PutBack> undone, Optional<StoredRun> stored) {
         Entry.Started started = run.started();
-        field("run", run.id() + (started.check() ? " (a dry run: nothing was changed)" : ""));
+        field("run", run.id() + (started.check() ? " (dry run: nothing was changed)" : ""));
         field("outcome", run.outcome().label());
         field(
                 "started",
@@ -193,9 +198,9 @@ final class HistoryView {
                 "ended",
                 run.ended()
                         .map(ended -> "%s, exit code %d".formatted(time(ended.at()), ended.exitCode()))
-                        .orElse("no end is recorded: it was cut off, or is still under way"));
+                        .orElse("not recorded: the run was interrupted or is still in progress"));
         if (run.torn()) {
-            field("journal", "its last line is torn: the controller stopped while it wrote it");
+            field("journal", "the last line is incomplete: the controller stopped while writing it");
         }
         field("command", "holdfast " + command(started.arguments()));
         field("inventory", String.join(", ", started.inventory()));
@@ -214,12 +219,12 @@ final class HistoryView {
         run.targets().forEach(target -> target(run, target));
         say("");
         if (run.targets().isEmpty()) {
-            say("no changes are recorded");
+            say("no changes recorded");
         }
         say(
                 run.canBeUndone() && !undone.keySet().containsAll(run.planned().keySet())
                         ? "next: %s undo %s".formatted(RunOptions.program(), clean(run.id()))
-                        : "there is nothing to undo");
+                        : "nothing to undo");
     }
 
     private void target(RecordedRun run, String target) {
@@ -228,7 +233,7 @@ final class HistoryView {
         say(clean(target) + ": "
                 + finished.map(end ->
                                 end.state().label() + (end.message().isEmpty() ? "" : ", " + clean(end.message())))
-                        .orElse(run.started().check() ? "planned" : "cut off, what became of it is not recorded"));
+                        .orElse(run.started().check() ? "planned" : "interrupted, outcome not recorded"));
         Optional.ofNullable(run.planned().get(target)).ifPresent(plan -> plan(target, plan));
         for (Entry.Step step : run.steps(target)) {
             detail(time(step.at()), step.words() + (step.message().isEmpty() ? "" : ": " + step.message()));
@@ -242,10 +247,10 @@ final class HistoryView {
         }
         detail("fixes", String.join(", ", plan.checks()));
         if (plan.guarded()) {
-            detail("guarded", "it can cut off access");
+            detail("guarded", "the change could cause a lockout");
         }
         for (Entry.FileChange file : plan.files()) {
-            detail(action(file), file.path() + (file.keptOnNode() ? " (its content stays on the node)" : ""));
+            detail(action(file), file.path() + (file.keptOnNode() ? " (content stored only on the node)" : ""));
             Clean.block(file.diff()).lines().forEach(line -> say("            " + line));
         }
         for (Entry.CommandChange command : plan.commands()) {

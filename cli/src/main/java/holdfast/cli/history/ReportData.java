@@ -18,14 +18,14 @@ public final class ReportData {
 
     private ReportData() {}
 
-    /** Everything that a report of this format says of a run; JSON has the run alone, and nothing more is read for it. */
+    /** Returns the report data for a format. JSON contains only the run, so nothing more is loaded for it. */
     public static Reported of(Archive archive, Run run, Optional<Drift> drift, ReportFormat format) {
         return format == ReportFormat.JSON
                 ? new Reported(run, drift, List.of(), Map.of())
                 : new Reported(run, drift, trend(archive, run), CheckPages.of(run.checks()));
     }
 
-    /** The same of a run that was never stored. */
+    /** Returns the report data for a run that was never stored. */
     public static Reported of(Run run, ReportFormat format) {
         return new Reported(
                 run, Optional.empty(), List.of(), format == ReportFormat.JSON ? Map.of() : CheckPages.of(run.checks()));
@@ -38,7 +38,7 @@ public final class ReportData {
             }
             return archive.store().trend(run.context().series(), Optional.of(run.id()), TREND);
         } catch (StoreException e) {
-            archive.notices().trouble("the trend could not be read: " + e.why());
+            archive.notices().trouble("failed to read the trend: " + e.why());
             return List.of();
         }
     }

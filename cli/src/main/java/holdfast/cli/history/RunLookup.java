@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds the run that a command line names: by id, as last or approved, or in a JSON report. */
+/** Resolves a run given on the command line: an ID, {@code last}, {@code approved}, or a JSON report. */
 public final class RunLookup {
 
-    /** What runs are found by, beside their ids. */
+    /** Keywords that select a run instead of an ID. */
     public static final String LAST = "last";
 
     static final String APPROVED = "approved";
@@ -39,22 +39,22 @@ public final class RunLookup {
         this.notices = notices;
     }
 
-    /** A run that others are compared with, and what it was looked up as. */
+    /** A run to compare with, and a description of how it was selected. */
     public record Former(Run run, String what) {
 
-        /** What it tells of a shard's hosts. */
+        /** Restricts the run to a shard's hosts. */
         public Former only(List<Host> hosts) {
             return new Former(run.only(hosts.stream().map(Host::name).collect(Collectors.toSet())), what);
         }
     }
 
     /**
-     * The run that this name refers to.
+     * Resolves a run to compare with.
      *
-     * @param wanted {@code last}, {@code approved}, an id or the beginning of one, or a JSON report
-     * @param series the runs that last and approved are looked for among
-     * @return empty where there is no last run yet
-     * @throws UsageError when there is no such run
+     * @param wanted {@code last}, {@code approved}, an ID or ID prefix, or a JSON report
+     * @param series the series in which {@code last} and {@code approved} are looked up
+     * @return empty if there is no last run yet
+     * @throws UsageError if the run does not exist
      */
     public Optional<Former> former(String wanted, String series) {
         try {
@@ -75,12 +75,12 @@ public final class RunLookup {
         }
     }
 
-    /** The last run of the series, where it can be read: a scan that is made loses nothing for it. */
+    /** Returns the last run of the series. A read error is reported but does not fail the scan. */
     public Optional<Former> lastOf(String series) {
         try {
             return former(LAST, series);
         } catch (UsageError e) {
-            notices.trouble("there is nothing to compare with: " + e.why());
+            notices.trouble("cannot compare with the last run: " + e.why());
             return Optional.empty();
         }
     }
@@ -105,13 +105,13 @@ public final class RunLookup {
             case LAST ->
                 before(run)
                         .orElseThrow(() -> new UsageError(
-                                "there is no scan before %s of the same hosts and checks".formatted(run.id())));
+                                "no scan of the same hosts and checks precedes run %s".formatted(run.id())));
             case APPROVED -> former(wanted, run.context().series()).orElseThrow();
             default -> new Former(run(wanted), "");
         };
     }
 
-    /** The scan before this one, of its series. */
+    /** Returns the preceding scan in the same series. */
     public Optional<Former> before(Run run) {
         try {
             if (!isStored(run)) {
@@ -121,13 +121,13 @@ public final class RunLookup {
                     archive.store().latest(run.context().series(), Optional.of("scan"), Optional.of(run.id()));
             return former.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new Former(archive.store().read(former.get().id()), "the run before"));
+                    : Optional.of(new Former(archive.store().read(former.get().id()), "the previous run"));
         } catch (StoreException e) {
             throw new UsageError(e.why());
         }
     }
 
-    /** Whether it came out of this store, or went into it; a report may be of another one. */
+    /** Whether this database contains the run. A report file may come from another one. */
     boolean isStored(Run run) throws StoreException {
         return store.isPresent()
                 && run.id().matches("[0-9A-Za-z][0-9A-Za-z-]{0,63}")
@@ -135,7 +135,7 @@ public final class RunLookup {
                         .anyMatch(stored -> stored.id().equals(run.id()));
     }
 
-    /** The approved run of the series; where it has none, that of the whole inventory. */
+    /** Returns the approved run of the series, falling back to that of the entire inventory. */
     private Approval approved(String series) throws StoreException {
         Optional<Approval> own = archive.store().approved(series);
         if (own.isPresent()) {
@@ -145,7 +145,7 @@ public final class RunLookup {
         return archive.store()
                 .approved(inventory)
                 .orElseThrow(() -> new UsageError(
-                        "no run of this inventory is approved: scan it, and approve the run with: holdfast approve last --why '…' (of the series '%s')"
+                        "no approved run in series '%s'; run a scan, then approve it: holdfast approve last --why '…'"
                                 .formatted(Clean.line(series, 300))));
     }
 
@@ -157,17 +157,17 @@ public final class RunLookup {
     }
 
     /**
-     * The run of a report in a file.
+     * Reads a run from a JSON report.
      *
-     * @throws UsageError when it is none
+     * @throws UsageError if the file is not a valid report
      */
     public static Run report(Path file, JsonReader.Reports reports) {
         try (Reader text = Files.newBufferedReader(file)) {
             return reports.run(text);
         } catch (IOException e) {
-            throw new UsageError("%s cannot be read; is it a JSON report?".formatted(file));
+            throw new UsageError("cannot read %s as a JSON report".formatted(file));
         } catch (JsonReader.NoReport e) {
-            throw new UsageError("%s is no JSON report: %s".formatted(file, e.why()));
+            throw new UsageError("%s is not a valid JSON report: %s".formatted(file, e.why()));
         }
     }
 
@@ -177,9 +177,9 @@ public final class RunLookup {
     }
 
     /**
-     * The run that this name refers to, in any series.
+     * Resolves a run in any series.
      *
-     * @param wanted as in {@link #former}; {@code last} is the last run of all
+     * @param wanted as in {@link #former}; {@code last} is the latest scan of any series
      */
     public Run run(String wanted) {
         try {
@@ -188,7 +188,7 @@ public final class RunLookup {
                     List<StoredRun> newest =
                             archive.store().list(Filter.ALL.ofCommand("scan").newest(1));
                     if (newest.isEmpty()) {
-                        throw new UsageError("no scan is stored yet; make one with: holdfast scan -i INVENTORY");
+                        throw new UsageError("no scans are stored yet; run one with: holdfast scan -i INVENTORY");
                     }
                     yield archive.store().read(newest.getLast().id());
                 }
@@ -198,7 +198,7 @@ public final class RunLookup {
                             .max(Comparator.comparing(
                                     run -> run.approval().orElseThrow().at()))
                             .orElseThrow(() -> new UsageError(
-                                    "no run is approved; approve one with: holdfast approve RUN --why '…'"));
+                                    "no run has been approved; approve one with: holdfast approve RUN --why '…'"));
                     yield archive.store().read(approved.id());
                 }
                 default -> named(wanted);

@@ -23,16 +23,16 @@ public final class RunNames {
 
     private RunNames() {}
 
-    /** With what each was, the newest first. */
+    /** Returns the run IDs with descriptions, newest first. */
     public static Map<String, String> newest(Environment environment) {
         Map<String, String> names = new LinkedHashMap<>();
-        names.put(RunLookup.LAST, "the newest");
+        names.put(RunLookup.LAST, "latest run");
         List<StoredRun> stored = stored(environment);
         List<HistoryEntry> entries = HistoryEntry.of(recorded(environment), stored);
         for (HistoryEntry entry : entries.reversed()) {
             names.put(
                     entry.id(),
-                    "%s%s of %s"
+                    "%s%s at %s"
                             .formatted(
                                     entry.command(),
                                     entry.check() ? " --check" : "",
@@ -41,15 +41,15 @@ public final class RunNames {
         return names;
     }
 
-    /** Those that changed something, the newest first: the others leave nothing to undo. */
+    /** Returns the runs that changed something and can be undone, newest first. */
     public static Map<String, String> changing(Environment environment) {
         Map<String, String> names = new LinkedHashMap<>();
-        names.put(RunLookup.LAST, "the newest that changed something");
+        names.put(RunLookup.LAST, "latest run that changed something");
         for (RecordedRun.Summary run : recorded(environment).reversed()) {
             if (!run.started().check()) {
                 names.put(
                         run.started().run(),
-                        "%s of %s"
+                        "%s at %s"
                                 .formatted(
                                         run.started().command(),
                                         run.started().at().truncatedTo(ChronoUnit.MINUTES)));
@@ -69,7 +69,7 @@ public final class RunNames {
     private static List<StoredRun> stored(Environment environment) {
         try {
             StoreOptions options = new StoreOptions(environment);
-            // Nobody who presses a key waits for a server.
+            // Completion must not wait for a database server.
             if (options.none() || !(options.address() instanceof StoreAddress.File)) {
                 return List.of();
             }

@@ -39,9 +39,10 @@ public final class ShardedRun {
     }
 
     /**
-     * Begins a shard: which host belongs to which, as the first of the round said by the clusters that were found before.
+     * Starts a shard and returns the host assignment, which the first shard of the round derives from the known
+     * clusters.
      *
-     * @throws UsageError when the shards could not agree
+     * @throws UsageError if the shards cannot agree on one
      */
     public Division begin(Round round, Shard shard, List<Host> hosts, Inventory inventory) {
         Function<KnownClusters, Division> made = known -> Division.of(
@@ -64,7 +65,7 @@ public final class ShardedRun {
                                     known -> made.apply(known).text()),
                     round.shards());
         } catch (StoreException e) {
-            throw new UsageError("the shards cannot agree which hosts are whose: " + e.why());
+            throw new UsageError("cannot assign hosts to shards: " + e.why());
         }
     }
 
@@ -74,22 +75,22 @@ public final class ShardedRun {
                 .filter(number -> !before.present().contains(number))
                 .boxed()
                 .toList();
-        return "the %d shards that began on %s%s are in no run of the history: %s"
+        return "the %d-shard scan started at %s%s was never stored as a run: %s"
                 .formatted(
                         round.shards(),
                         before.began().truncatedTo(ChronoUnit.SECONDS),
                         round.name().isEmpty() ? "" : " with --round " + Clean.line(round.name(), 100),
                         missing.isEmpty()
-                                ? "they could not be put together"
-                                : "%s %s never ended, or could not be stored"
+                                ? "the shards could not be merged"
+                                : "%s %s did not finish or could not be stored"
                                         .formatted(Plural.of(missing.size(), "shard", "shards"), ranges(missing)));
     }
 
     /**
-     * What became of a shard's part.
+     * The result of storing a shard.
      *
-     * @param whole the whole run, from the shard that was the last
-     * @param trouble why it is not stored, or the whole run not complete
+     * @param whole the merged run, if this shard finished last
+     * @param trouble why the shard was not stored or the merged run is incomplete
      */
     public record Kept(Optional<Run> whole, Optional<String> trouble) {
 
@@ -97,8 +98,8 @@ public final class ShardedRun {
     }
 
     /**
-     * Stores what a shard found, and the whole run where it was the last one. What goes wrong is told; the shard's result
-     * is not lost for it.
+     * Stores a shard's results, and the merged run if this shard finished last. Errors are reported and do not discard
+     * the shard's result.
      */
     public Kept keepPart(Round round, Shard shard, Run part, Merge.Checks checks) {
         if (store.isEmpty()) {
@@ -109,11 +110,8 @@ public final class ShardedRun {
             List<Integer> missing = shards.addPart(
                     round, shard.number(), part, notices.environment().now());
             if (!missing.isEmpty()) {
-                notices.accept("shard %s is stored; for the whole run the history waits for %s: %s"
-                        .formatted(
-                                shard.label(),
-                                Plural.of(missing.size(), "one more shard", "more shards"),
-                                ranges(missing)));
+                notices.accept("shard %s stored; the run is still waiting for %s %s"
+                        .formatted(shard.label(), Plural.of(missing.size(), "shard", "shards"), ranges(missing)));
                 return Kept.NOTHING_YET;
             }
             List<String> split = new ArrayList<>();
@@ -131,10 +129,10 @@ public final class ShardedRun {
                 return Kept.NOTHING_YET;
             }
             Run run = joined.get().run();
-            notices.accept("all %d shards are there: the history has them as run %s of %s"
+            notices.accept("all %d shards finished and were merged into run %s (%s)"
                     .formatted(shard.count(), run.id(), Plural.count(run.nodes().size(), "node")));
             if (!split.isEmpty()) {
-                // Each part may have passed: no other shard's exit code tells it.
+                // Every shard may have passed, so only this shard's exit code can report the problem.
                 archive.markIncomplete();
                 notices.trouble(apart(split));
             }
@@ -144,7 +142,7 @@ public final class ShardedRun {
             });
             Optional<String> trouble = lacking.stream()
                     .findFirst()
-                    .map(why -> "the shards of run %s do not make a whole one: %s".formatted(run.id(), why));
+                    .map(why -> "the shards of run %s do not form a complete run: %s".formatted(run.id(), why));
             trouble.ifPresent(why -> {
                 archive.markIncomplete();
                 notices.trouble(why);
@@ -152,7 +150,7 @@ public final class ShardedRun {
             return new Kept(Optional.of(run), trouble);
         } catch (StoreException e) {
             archive.markBroken();
-            String why = "shard %s could not be stored, run it again: %s".formatted(shard.label(), e.why());
+            String why = "failed to store shard %s (run it again): %s".formatted(shard.label(), e.why());
             notices.trouble(why);
             return new Kept(Optional.empty(), Optional.of(why));
         }
@@ -165,16 +163,15 @@ public final class ShardedRun {
         return Merge.mismatch(named);
     }
 
-    /** What is said of clusters that nobody knew when the hosts were divided. */
+    /** Returns the warning for clusters that were not yet known when the hosts were assigned to shards. */
     public static String apart(List<String> clusters) {
-        return ("the members of %s%s were asked in different shards, so some of what they say together is unknown: "
-                        + "a group of its own in the inventory, or an earlier run of the same hosts and checks in the --store of all shards, keeps a cluster together")
+        return ("the members of %s%s were scanned in different shards, so some cluster-wide results are unknown; to keep a cluster in one shard, give it its own inventory group, or use a shared --store that has an earlier run of the same hosts and checks")
                 .formatted(
                         String.join(", ", clusters.stream().limit(5).toList()),
-                        clusters.size() > 5 ? " and %d more clusters".formatted(clusters.size() - 5) : "");
+                        clusters.size() > 5 ? " and %d more".formatted(clusters.size() - 5) : "");
     }
 
-    /** Such as {@code 1, 4-7}. */
+    /** Formats numbers as ranges, such as {@code 1, 4-7}. */
     static String ranges(List<Integer> numbers) {
         List<String> ranges = new ArrayList<>();
         for (int from = 0; from < numbers.size(); ) {

@@ -10,10 +10,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What scans leave for each other in the history. A store is for one thread at a time; what goes wrong is told, and stops no scan. */
+/**
+ * The probe cache and API usage that scans share through the history database. Access is synchronized because a store
+ * is not thread-safe. Errors are reported and never stop a scan.
+ */
 public final class StoredPast implements Past {
 
-    /** About so many bytes of answers are written at once: a fleet's are not in memory whole. */
+    /** The approximate number of bytes written at once, so that an entire fleet's results are never held in memory. */
     private static final int BATCH = 2 * 1024 * 1024;
 
     private final Optional<Store> store;
@@ -25,7 +28,11 @@ public final class StoredPast implements Past {
     private boolean unreadable;
     private boolean unwritable;
 
-    /** @param deep whether cached results are ignored */
+    /**
+     * Creates the instance.
+     *
+     * @param deep whether to ignore cached results
+     */
     StoredPast(Optional<Store> store, Notices notices, boolean deep) {
         this.store = store;
         this.notices = notices;
@@ -37,7 +44,7 @@ public final class StoredPast implements Past {
         try {
             return store.isEmpty() ? Memory.NONE : store.get().uses().memory(cluster);
         } catch (StoreException e) {
-            notices.trouble("who used the API before this scan is not known: " + e.why());
+            notices.trouble("cannot read the API usage recorded by earlier scans: " + e.why());
             return Memory.NONE;
         }
     }
@@ -50,7 +57,7 @@ public final class StoredPast implements Past {
                     : store.get().probeCache().read(machine);
         } catch (StoreException e) {
             unreadable = true;
-            notices.trouble("all is asked again, since the answers before cannot be read: " + e.why());
+            notices.trouble("cannot read the probe cache, so all probes run again: " + e.why());
             return Map.of();
         }
     }
@@ -65,7 +72,7 @@ public final class StoredPast implements Past {
         }
     }
 
-    /** Writes what is still waiting. */
+    /** Writes the pending results. */
     public synchronized void finish() {
         if (hasKept) {
             write(/* isLast= */ true);
@@ -81,7 +88,7 @@ public final class StoredPast implements Past {
             }
         } catch (StoreException e) {
             unwritable = true;
-            notices.trouble("the next scan will ask all again, since the answers could not be stored: " + e.why());
+            notices.trouble("cannot update the probe cache, so the next scan runs all probes again: " + e.why());
         }
         pending.clear();
         pendingBytes = 0;

@@ -1,4 +1,4 @@
-/** {@code history} and {@code approve}, and how finished runs are kept. */
+/** The {@code history} and {@code approve} commands, and storage of finished runs. */
 @NullMarked
 package holdfast.cli.history;
 
