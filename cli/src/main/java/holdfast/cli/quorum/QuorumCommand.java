@@ -32,12 +32,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Asks every member at once whether its cluster may be touched now, and what it would survive. */
+/**
+ * Queries all members in parallel to determine whether a cluster is safe for maintenance and which losses it would
+ * survive.
+ */
 @Command(
         name = "quorum",
         description = {
-            "May this cluster be touched now? Asks every member, changes nothing.",
-            "GO: quorate, all members agree, and enough votes to spare. With --without: it would keep quorum without these members, and Ceph says that it can go on without their daemons. The words are corosync's own, so a hung /etc/pve does not hold up the answer: a login that hangs is given up after 5 seconds, or half of --timeout."
+            "Check whether a cluster is safe for maintenance (read-only).",
+            "GO means that the cluster is quorate, all members agree, and there are enough spare votes. With --without, the cluster must stay quorate without those members, and Ceph must report that their daemons can be stopped. The data comes directly from corosync, so a hung /etc/pve does not delay the result. A login times out after 5 seconds, or half of --timeout."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
@@ -46,8 +49,8 @@ import picocli.CommandLine.Option;
         exitCodeList = {
             "0:GO",
             "1:NO-GO",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
-            "3:cannot tell: a member did not answer whose word is needed"
+            "2:usage, inventory or policy error; no node was contacted",
+            "3:unknown: a required member did not respond"
         },
         footer = {
             "",
@@ -66,7 +69,7 @@ public final class QuorumCommand implements Callable<Integer> {
             names = "--without",
             paramLabel = "NODE",
             description =
-                    "would it keep quorum if these were lost, all at once? Names of the inventory or the cluster, or addresses (repeatable, or with commas)")
+                    "Check whether the cluster keeps quorum without all of these nodes: inventory names, node names or addresses (repeatable or comma-separated)")
     private List<String> lists = new ArrayList<>();
 
     private List<String> without = List.of();
@@ -74,22 +77,22 @@ public final class QuorumCommand implements Callable<Integer> {
     @Option(
             names = "--guests",
             description =
-                    "with --without: NO-GO also where guests that run there could not run elsewhere, by memory, disks, bridges and HA's rules")
+                    "With --without: also NO-GO if memory, disks, bridges or HA rules prevent their guests from running elsewhere")
     private boolean guests;
 
-    @Option(names = "--plan", description = "an order in which all members can be taken down, one at a time")
+    @Option(names = "--plan", description = "Show an order for taking down all members one at a time")
     private boolean plan;
 
     @Option(
             names = "--all-present",
             description =
-                    "NO-GO also while any other member is down, shutting down or still booting: for rolling work, so that only one is down at a time")
+                    "Also NO-GO while any other member is down, shutting down or booting; use for rolling maintenance")
     private boolean allPresent;
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            description = "ask again until it is GO, for at most so long: 90s, 10m, 2h",
+            description = "Retry until the result is GO, for at most this long: 90s, 10m, 2h",
             converter = Time.OfWaiting.class)
     @Nullable
     private Duration wait;
@@ -118,7 +121,7 @@ public final class QuorumCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Terminal screen = view.on(terminal);
         Optional<Duration> patience = Optional.ofNullable(wait);
-        // An empty name is what a script makes of a variable that is not set: the question would be another one.
+        // Keep empty names so that they are rejected. Dropping an unset shell variable would change the query.
         without = lists.stream().flatMap(list -> Stream.of(list.split(",", -1))).toList();
         validate();
         ssh.validate();
@@ -134,9 +137,9 @@ public final class QuorumCommand implements Callable<Integer> {
         } else {
             new QuorumView(screen).show(run);
         }
-        // Whoever reads the answer elsewhere must not take an empty file for a GO.
+        // A consumer must not interpret empty output as GO.
         if (screen.out().checkError()) {
-            screen.err().println("holdfast: the answer could not be written");
+            screen.err().println("holdfast: failed to write the result");
             return 3;
         }
         return run.exitCode();
@@ -153,7 +156,7 @@ public final class QuorumCommand implements Callable<Integer> {
                 polled));
     }
 
-    /** Asks again and again; the last answer counts, also when it came too late to be GO. */
+    /** Polls until the result is GO or the time is up, and returns the last result. */
     private QuorumRun untilGo(
             QuorumPoll poll, CephPoll ceph, List<Assignment> nodes, Duration patience, Notices notices)
             throws InterruptedException {
@@ -161,12 +164,12 @@ public final class QuorumCommand implements Callable<Integer> {
         while (true) {
             QuorumRun run = ask(poll, ceph, nodes);
             long left = end - System.nanoTime();
-            // A name that no cluster knows will not be known in five seconds, when everybody has answered.
+            // If all members responded and none knows a name, waiting will not help.
             boolean hopeless = !run.unknown().isEmpty() && run.complete();
             if (run.decision() == Answer.Decision.GO || left <= 0 || hopeless) {
                 return run;
             }
-            // Each state is told once; the live line says that it goes on.
+            // Each state is printed once; the progress line shows that polling continues.
             notices.accept("waiting, %s: %s".formatted(run.decision().label(), QuorumView.headline(run)));
             Thread.sleep(Math.min(
                     environment.limits().quorumInterval().toMillis(),
@@ -174,17 +177,17 @@ public final class QuorumCommand implements Callable<Integer> {
         }
     }
 
-    /** Mistakes that can be told before anything is contacted. */
+    /** Validates the options before any node is contacted. */
     private void validate() {
         if (wait != null && wait.isZero()) {
-            throw new UsageError("--wait takes a time of at most 24h, such as 90s, 10m or 2h, not none at all");
+            throw new UsageError("--wait must be greater than zero and at most 24h, such as 90s, 10m or 2h");
         }
         if (guests && without.isEmpty()) {
-            throw new UsageError("--guests asks about the guests of members that are lost: name them with --without");
+            throw new UsageError("--guests requires --without");
         }
         for (String name : without) {
             if (!Names.isHost(name)) {
-                throw new UsageError("--without: '%s' is not the name of a node".formatted(name));
+                throw new UsageError("--without: '%s' is not a valid node name".formatted(name));
             }
         }
     }

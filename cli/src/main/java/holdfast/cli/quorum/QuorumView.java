@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The answers for a person: GO or NO-GO with the reason first, each member's view next, what is worth knowing last. */
+/** Prints quorum results: GO or NO-GO with the reasons, then each member's view, then warnings. */
 final class QuorumView {
 
     private static final int MARGIN = 13;
@@ -36,14 +36,14 @@ final class QuorumView {
     void show(QuorumRun run) {
         run.standalone()
                 .forEach(node -> out.println(line(Decision.GO, "standalone")
-                        + "%s is in no cluster: there is no quorum to lose".formatted(clean(node))));
+                        + "%s is not in a cluster, so quorum does not apply".formatted(clean(node))));
         run.unplaced()
                 .forEach(node -> wrapped(
                         line(Decision.CANNOT_TELL, "") + clean(node.node()) + " ",
-                        "does not answer, and no cluster that did knows it: " + clean(node.why())
+                        "did not respond and is not a member of any cluster that did: " + clean(node.why())
                                 + (run.clusters().isEmpty()
                                         ? ""
-                                        : "; if it was removed, take it out of the inventory")));
+                                        : "; if the node was removed, delete it from the inventory")));
         run.unknown().forEach(why -> wrapped(line(Decision.CANNOT_TELL, ""), clean(why)));
         if (!run.standalone().isEmpty()
                 || !run.unplaced().isEmpty()
@@ -61,7 +61,7 @@ final class QuorumView {
                         String.format(Locale.ROOT, "%.1f", run.millis() / 1000.0)));
     }
 
-    /** The first reason of the first cluster that is not GO. */
+    /** Returns the reasons of the first cluster that is not GO. */
     static String headline(QuorumRun run) {
         return Stream.concat(
                         run.clusters().stream()
@@ -104,20 +104,20 @@ final class QuorumView {
         for (Answer.Member member : answer.members()) {
             String name = indent() + Text.pad(label(member), width) + "  ";
             switch (member.view()) {
-                case Answer.View.NotAsked none -> out.println(name + "not asked" + seen(member));
+                case Answer.View.NotAsked none -> out.println(name + "not queried" + seen(member));
                 case Answer.View.Silent(var why, var reached) ->
                     wrapped(
                             name,
                             (reached
                                             ? terminal.paint(clean(why), Terminal.DOUBT)
-                                            : terminal.paint("no answer", Terminal.DOUBT) + "  " + clean(why))
+                                            : terminal.paint("no response", Terminal.DOUBT) + "  " + clean(why))
                                     + seen(member));
                 case Answer.View.Told told -> out.println(name + told(told, terminal.columns() - Text.width(name)));
             }
         }
     }
 
-    /** The member's own name, and the inventory's where that is another. */
+    /** Returns the member's name, followed by its inventory name if that differs. */
     private static String label(Answer.Member member) {
         String name = clean(member.name());
         return member.node()
@@ -128,11 +128,11 @@ final class QuorumView {
 
     private static String seen(Answer.Member member) {
         return member.present()
-                .map(present -> present ? "; corosync counts it in" : "; corosync does not count it in")
+                .map(present -> present ? "; corosync sees it as online" : "; corosync sees it as offline")
                 .orElse("");
     }
 
-    /** All of it, or where that is too wide what matters most. */
+    /** Returns the member's status, shortened if it does not fit. */
     private String told(Answer.View.Told told, int width) {
         List<String> words = new ArrayList<>();
         words.add(told.quorate() ? terminal.paint("quorate    ", "32") : terminal.paint("NOT QUORATE", "31"));
@@ -156,20 +156,20 @@ final class QuorumView {
                                 clean(device.algorithm()),
                                 clean(device.host()),
                                 device.counting().isEmpty()
-                                        ? terminal.paint("counted by nobody", Terminal.DOUBT)
+                                        ? terminal.paint("not counted by any member", Terminal.DOUBT)
                                         : device.deaf().isEmpty()
-                                                ? "counted by all"
+                                                ? "counted by all members"
                                                 : "counted by " + clean(String.join(", ", device.counting()))));
     }
 
     private void loss(Answer.Loss loss) {
         List<String> words = new ArrayList<>();
         if (!loss.present()) {
-            words.add("it is not there now");
+            words.add("currently offline");
         }
         words.add(
                 switch (loss.guests()) {
-                    case Reading.Unknown<List<Guest>>(var why) -> "its guests are not known (%s)".formatted(clean(why));
+                    case Reading.Unknown<List<Guest>>(var why) -> "guests unknown (%s)".formatted(clean(why));
                     case Reading.Known<List<Guest>>(var guests) ->
                         guests.isEmpty()
                                 ? "no guests"
@@ -181,8 +181,7 @@ final class QuorumView {
                                                         .toList()));
                 });
         switch (loss.services()) {
-            case Reading.Unknown<List<HighAvailability.Service>>(var why) ->
-                words.add("its HA resources are not known");
+            case Reading.Unknown<List<HighAvailability.Service>>(var why) -> words.add("HA resources unknown");
             case Reading.Known<List<HighAvailability.Service>>(var services) -> {
                 if (!services.isEmpty()) {
                     words.add("HA: " + services(services));
@@ -191,7 +190,7 @@ final class QuorumView {
         }
         if (loss.fenced() instanceof Reading.Known<Boolean>(var fenced) && fenced) {
             words.add(
-                    "its watchdog is armed: HA resets it a minute after it loses quorum or stops without a farewell, and starts its resources elsewhere");
+                    "watchdog armed: HA fences the node one minute after it loses quorum or stops uncleanly, and restarts its resources elsewhere");
         }
         wrapped(indent() + "- " + clean(loss.name()) + ": ", String.join("; ", words));
     }
@@ -209,7 +208,7 @@ final class QuorumView {
     }
 
     private void plan(Order order) {
-        out.println(indent() + "plan: one at a time, each back, and GO again, before the next");
+        out.println(indent() + "plan: one node at a time; wait for it to rejoin and for GO before the next");
         int width = order.steps().stream()
                 .mapToInt(step -> clean(step.name()).length())
                 .max()
@@ -230,7 +229,7 @@ final class QuorumView {
                     .filter(text -> !text.isEmpty())
                     .collect(Collectors.joining(", "));
             String text = !step.present()
-                    ? "is away already"
+                    ? "already offline"
                     : step.possible()
                             ? "%s%s"
                                     .formatted(
@@ -240,13 +239,13 @@ final class QuorumView {
                                                     : "; "
                                                             + clean(step.forecast()
                                                                     .because()))
-                            : terminal.paint("impossible: ", "31")
+                            : terminal.paint("not possible: ", "31")
                                     + clean(step.forecast().because());
             wrapped(indent() + " %d  %s  ".formatted(number, Text.pad(clean(step.name()), width)), text);
         }
     }
 
-    // ------------------------------------------------------------------ how it looks
+    // ------------------------------------------------------------------ formatting
 
     private String line(Decision decision, String name) {
         String word = decision(decision);
@@ -267,7 +266,7 @@ final class QuorumView {
         return " ".repeat(MARGIN);
     }
 
-    /** Breaks a long text under itself. */
+    /** Wraps text with a hanging indent. */
     private void wrapped(String head, String text) {
         Text.wrap(head, text, terminal.columns()).forEach(out::println);
     }

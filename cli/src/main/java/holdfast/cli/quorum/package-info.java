@@ -1,4 +1,4 @@
-/** {@code quorum}: may this cluster be touched now? */
+/** The {@code quorum} command, which checks whether a cluster is safe for maintenance. */
 @NullMarked
 package holdfast.cli.quorum;
 

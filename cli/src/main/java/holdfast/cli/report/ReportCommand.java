@@ -6,10 +6,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Reports of stored runs. */
+/** Groups the commands that report on stored runs. */
 @Command(
         name = "report",
-        description = "Shows or converts a stored run, compares two, or puts the shards of one together.",
+        description = "Show, convert or compare stored runs, or merge shard reports.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         synopsisSubcommandLabel = "COMMAND",
@@ -25,12 +25,12 @@ import picocli.CommandLine.Spec;
 public final class ReportCommand implements Runnable {
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     @Override
     public void run() {
         spec.commandLine().usage(spec.commandLine().getErr());
-        throw new ParameterException(spec.commandLine(), "show, diff or merge?");
+        throw new ParameterException(spec.commandLine(), "report requires a subcommand: show, diff or merge");
     }
 }

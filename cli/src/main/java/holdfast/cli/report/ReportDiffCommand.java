@@ -23,18 +23,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Says what is different between two runs. */
+/** Shows the differences between two runs. */
 @Command(
         name = "diff",
-        description = "Says what is different between two stored runs: newly failing, changed, fixed, new, gone.",
+        description = "Compare two stored runs and show what is newly failing, changed, fixed, new or removed.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
-        exitCodeList = {"0:shown", "1:with --fail-on-drift: something is different", "2:there is no such run"},
+        exitCodeList = {"0:success", "1:drift found (with --fail-on-drift)", "2:run not found"},
         footer = {
             "",
-            "RUN is last, approved, a run's id or the beginning of it ('holdfast history' lists them), or a JSON report.",
+            "A run is 'last', 'approved', a run ID or ID prefix (see 'holdfast history'), or a JSON report file.",
             "",
             "Examples:",
             "  holdfast report diff approved last",
@@ -43,10 +43,10 @@ import picocli.CommandLine.Parameters;
         })
 final class ReportDiffCommand implements Callable<Integer> {
 
-    @Parameters(index = "0", paramLabel = "EARLIER", description = "the run to compare with")
+    @Parameters(index = "0", paramLabel = "EARLIER", description = "The earlier run")
     private String earlier = "";
 
-    @Parameters(index = "1", paramLabel = "LATER", description = "the run that is compared")
+    @Parameters(index = "1", paramLabel = "LATER", description = "The later run")
     private String later = "";
 
     @Mixin
@@ -57,7 +57,7 @@ final class ReportDiffCommand implements Callable<Integer> {
             paramLabel = "worse|any",
             arity = "0..1",
             fallbackValue = "worse",
-            description = "the exit code is 1 where something is worse (any: different)",
+            description = "Exit with code 1 if something got worse, or with 'any' if anything changed",
             converter = DriftThreshold.OfOption.class,
             completionCandidates = DriftThreshold.OfOption.class)
     @Nullable
@@ -68,7 +68,7 @@ final class ReportDiffCommand implements Callable<Integer> {
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "show all differences, however many")
+            description = "Show all differences without truncating")
     private boolean verbose;
 
     @Mixin

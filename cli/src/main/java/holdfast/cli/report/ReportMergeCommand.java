@@ -33,42 +33,42 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Makes one report of those that the shards of a run wrote. */
+/** Merges the reports of a run's shards. */
 @Command(
         name = "merge",
-        description = "Makes one report of those that the shards of a run wrote.",
+        description = "Merge the JSON reports of a sharded scan into one report.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:shown",
+            "0:success",
             "1:the report could not be written",
-            "2:a mistake, or they are not the parts of one run, each once",
-            "3:shown, but something is unknown of a cluster whose members were in different shards"
+            "2:usage error, or the reports are not exactly the shards of one run",
+            "3:merged, but a cluster split across shards has unknown results"
         },
         footer = {
             "",
             "Examples:",
-            "  holdfast scan -i fleet.yml --shard 1/2 --report json=shard-1.json    # and 2/2 elsewhere",
+            "  holdfast scan -i fleet.yml --shard 1/2 --report json=shard-1.json    # run 2/2 elsewhere",
             "  holdfast report merge shard-*.json",
             "  holdfast report merge shard-*.json -o fleet.html"
         })
 final class ReportMergeCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "REPORT", arity = "1..*", description = "the JSON report of each shard")
+    @Parameters(paramLabel = "REPORT", arity = "1..*", description = "JSON report of each shard")
     private List<Path> files = List.of();
 
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
             description =
-                    "console, json, html, junit, sarif, csv, markdown, prometheus or oscal (default: what FILE's name ends in, else console)",
+                    "Output format: console, json, html, junit, sarif, csv, markdown, prometheus or oscal (default: by file extension, otherwise console)",
             converter = ReportShowCommand.Formats.class,
             completionCandidates = ReportShowCommand.Formats.class)
     private String asked = "";
 
-    @Option(names = "--all", description = "show each check on each node, too, not only what is wrong")
+    @Option(names = "--all", description = "Show every check on every node, not just failures")
     private boolean all;
 
     @Mixin
@@ -79,7 +79,7 @@ final class ReportMergeCommand implements Callable<Integer> {
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "show the evidence of each finding, and what passes")
+            description = "Show evidence and passed checks")
     private boolean verbose;
 
     @Mixin
@@ -102,18 +102,18 @@ final class ReportMergeCommand implements Callable<Integer> {
         JsonReader.Reports reports = new JsonReader.Reports();
         for (Path part : files) {
             if (parts.put(part.toString(), RunLookup.report(part, reports)) != null) {
-                throw new UsageError("%s is named twice".formatted(part));
+                throw new UsageError("%s is specified twice".formatted(part));
             }
         }
         Merge.mismatch(parts).ifPresent(why -> {
-            throw new UsageError("these reports do not make one run: " + why);
+            throw new UsageError("cannot merge these reports: " + why);
         });
         Merge merge = Merge.of(List.copyOf(parts.values()), ShardOptions.checks());
         Duration span = Duration.between(merge.run().startedAt(), merge.run().finishedAt());
         if (span.toHours() >= 6) {
             new Notices(environment, view.quiet)
                     .trouble(
-                            "these reports were made up to %d hours apart: check that they belong to one run, and give its shards the same --round"
+                            "these reports were created up to %d hours apart; check that they belong to the same run, and use the same --round for all shards"
                                     .formatted(span.toHours()));
         }
         int shown = 0;

@@ -31,19 +31,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows a stored run as it was, or writes it in another format. */
+/** Shows a stored run or converts it to another format. */
 @Command(
         name = "show",
         aliases = "convert",
-        description = "Shows a stored run, or writes it in another format.",
+        description = "Show a stored run, or convert it to another format.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
-        exitCodeList = {"0:shown", "1:the report could not be written", "2:a mistake, or there is no such run"},
+        exitCodeList = {"0:success", "1:the report could not be written", "2:usage error, or run not found"},
         footer = {
             "",
-            "RUN is last, approved, a run's id or the beginning of it ('holdfast history' lists them), or a JSON report.",
+            "RUN is 'last', 'approved', a run ID or ID prefix (see 'holdfast history'), or a JSON report file.",
             "",
             "Examples:",
             "  holdfast report show last -v",
@@ -61,14 +61,14 @@ final class ReportShowCommand implements Callable<Integer> {
         }
     }
 
-    @Parameters(paramLabel = "RUN", arity = "0..1", description = "which run (default: last)")
+    @Parameters(paramLabel = "RUN", arity = "0..1", description = "Run to show (default: last)")
     private String wanted = RunLookup.LAST;
 
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
             description =
-                    "console, json, html, junit, sarif, csv, markdown, prometheus or oscal (default: what FILE's name ends in, else console)",
+                    "Output format: console, json, html, junit, sarif, csv, markdown, prometheus or oscal (default: by file extension, otherwise console)",
             converter = Formats.class,
             completionCandidates = Formats.class)
     private String asked = "";
@@ -76,11 +76,11 @@ final class ReportShowCommand implements Callable<Integer> {
     @Option(
             names = "--since",
             paramLabel = "RUN",
-            description = "what is different from an earlier run (default in files: the one before it of its series)")
+            description = "Show changes since this run (default for report files: the previous run in the series)")
     @Nullable
     private String since;
 
-    @Option(names = "--all", description = "show each check on each node, too, not only what is wrong")
+    @Option(names = "--all", description = "Show every check on every node, not just failures")
     private boolean all;
 
     @Mixin
@@ -94,7 +94,7 @@ final class ReportShowCommand implements Callable<Integer> {
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "show the evidence of each finding, and what passes")
+            description = "Show evidence and passed checks")
     private boolean verbose;
 
     @Mixin
@@ -118,7 +118,7 @@ final class ReportShowCommand implements Callable<Integer> {
             Optional<RunLookup.Former> former = former(archive, run, format);
             Optional<Drift> drift = former.map(found -> Drift.between(found.run(), run, found.what()));
             if (format.equals(CONSOLE)) {
-                // A report in a file may be in no history.
+                // A report file may not be in the history.
                 String shown = RunLookup.isFile(wanted) ? Shell.word(wanted) : run.id() + options.typed();
                 new ConsoleView(screen, verbose, all, Typed.of(RunOptions.program(), "report show " + shown))
                         .show(run, drift);
@@ -130,7 +130,7 @@ final class ReportShowCommand implements Callable<Integer> {
         }
     }
 
-    /** The format that was asked for, else the one that the file's name ends in, else the console's. */
+    /** Returns the requested format, else the one matching the file extension, else console. */
     static String format(ResultOptions result, String asked) {
         String ending = result.ending()
                 .flatMap(RunOptions::formatOf)
@@ -138,8 +138,8 @@ final class ReportShowCommand implements Callable<Integer> {
                 .orElse("");
         String format = result.format(asked.isEmpty() ? ending : asked, new Formats());
         if (format.equals(CONSOLE) && result.ending().isPresent()) {
-            throw new UsageError(
-                    "--output: which format? --format takes %s".formatted(String.join(", ", new Formats())));
+            throw new UsageError("--output: cannot determine the report format; use --format with one of: %s"
+                    .formatted(String.join(", ", new Formats())));
         }
         return format;
     }
@@ -148,7 +148,7 @@ final class ReportShowCommand implements Callable<Integer> {
         if (since != null) {
             return Optional.of(archive.runs().comparedWith(since, run));
         }
-        // A JSON report is the run, and no comparison that nobody asked for.
+        // A JSON report includes a comparison only on request.
         boolean compares = !format.equals(CONSOLE) && !format.equals(ReportFormat.JSON.label());
         return compares ? archive.runs().before(run) : Optional.empty();
     }

@@ -1,4 +1,4 @@
-/** {@code report}: kept runs, shown and compared. */
+/** The {@code report} command, which shows and compares stored runs. */
 @NullMarked
 package holdfast.cli.report;
 

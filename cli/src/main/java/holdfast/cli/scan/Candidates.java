@@ -22,12 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The whole inventory after a scan of some of it, as it is compared with the clusters' member lists. */
+/** Prepares the entire inventory for comparison with the clusters' member lists after a scan. */
 final class Candidates {
 
     private Candidates() {}
 
-    /** Each host with what the scan found out of its membership; hosts that were not selected are among them. */
+    /** Returns every host, including unselected ones, with the membership that the scan found. */
     static List<Candidate> of(List<Host> inventory, Scan.Result result) {
         Map<String, NodeResult> nodes = new HashMap<>();
         result.nodes().forEach(node -> nodes.put(node.name(), node));
@@ -69,7 +69,7 @@ final class Candidates {
                 if (!membership.clustered()) {
                     boolean proxmox =
                             node.get().facts().map(NodeFacts::isProxmox).orElse(true);
-                    // Without corosync.conf there is no cluster, whatever pmxcfs would say.
+                    // Without corosync.conf there is no cluster, regardless of pmxcfs.
                     yield new Outside(proxmox);
                 }
                 String name = membership.clusterName().orElse("");

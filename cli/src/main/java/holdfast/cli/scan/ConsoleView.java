@@ -25,7 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** A finished run for a person: what is wrong first, or all there is, and what to do last. */
+/** Prints a finished run: the problems or all results first, and the next step last. */
 public final class ConsoleView {
 
     private static final int INDENT = 6;
@@ -38,9 +38,11 @@ public final class ConsoleView {
     private final Typed typed;
 
     /**
-     * @param verbose whether to show evidence, and what passes
-     * @param all whether to show each check on each node; with the evidence it is so, too
-     * @param typed the command line that made the run, for what leads on
+     * Creates the view.
+     *
+     * @param verbose whether to show evidence and passed checks
+     * @param all whether to show every check on every node; implied by {@code verbose}
+     * @param typed the run's command line, for next-step hints
      */
     public ConsoleView(Terminal terminal, boolean verbose, boolean all, Typed typed) {
         this.terminal = terminal;
@@ -55,13 +57,17 @@ public final class ConsoleView {
         show(run, Optional.empty());
     }
 
-    /** @param drift what is different from an earlier run, where one was asked about */
+    /**
+     * Prints the run.
+     *
+     * @param drift the changes since an earlier run, if requested
+     */
     public void show(Run run, Optional<Drift> drift) {
         found(run, drift, Overview.IN_FULL);
         next(run, true);
     }
 
-    /** What a plan is about to mend: it says itself how, and ends with the command that leads on. */
+    /** Prints the findings that precede a plan, without advice or next steps, which the plan provides. */
     public void beforePlan(Run run) {
         found(run, Optional.empty(), 0);
     }
@@ -83,7 +89,7 @@ public final class ConsoleView {
 
     // ------------------------------------------------------------------ waivers
 
-    /** A waiver that is of use is told beside its finding; here are those that somebody has to look at. */
+    /** Prints the waivers that need attention. Active waivers are shown with their findings. */
     private void waivers(Run run) {
         for (WaiverReview review : run.waivers()) {
             if (review.needsAttention()) {
@@ -107,19 +113,13 @@ public final class ConsoleView {
                     .formatted(
                             counts.beforeWaivers(),
                             counts.of(Finding.Status.FAIL),
-                            counts.expired() == 0
-                                    ? ""
-                                    : "; the %s of %d of them %s expired"
-                                            .formatted(
-                                                    Plural.of(counts.expired(), "waiver", "waivers"),
-                                                    counts.expired(),
-                                                    Plural.of(counts.expired(), "has", "have"))));
+                            counts.expired() == 0 ? "" : "; %d with an expired waiver".formatted(counts.expired())));
         }
     }
 
-    // ------------------------------------------------------------------ the matrix
+    // ------------------------------------------------------------------ matrix
 
-    /** A row: one check, and what came out on each node. */
+    /** One check and its result on each node. */
     private record Row(String check, String title, Severity severity, List<Optional<Finding>> cells) {}
 
     private void matrix(Run run) {
@@ -206,7 +206,7 @@ public final class ConsoleView {
     }
 
     private String legend() {
-        return "%s pass   %s fail   %s cannot tell   %s does not apply   %s waived"
+        return "%s pass   %s fail   %s unknown   %s not applicable   %s waived"
                 .formatted(
                         signs.of(Finding.Status.PASS),
                         signs.of(Finding.Status.FAIL),
@@ -215,14 +215,14 @@ public final class ConsoleView {
                         signs.of(Finding.Status.WAIVED));
     }
 
-    // ------------------------------------------------------------------ the reasons
+    // ------------------------------------------------------------------ details
 
     private void reasons(Run run) {
         Reason.of(run, verbose).forEach(this::reason);
         for (NodeResult node : run.nodes()) {
             if (isForeign(node)) {
                 out.println("  %s %s".formatted(signs.of(Finding.Status.SKIP), terminal.bold(node.name())));
-                wrapped("not a Proxmox VE node (the package pve-manager is not installed): most checks do not apply");
+                wrapped("not a Proxmox VE node (pve-manager is not installed): most checks do not apply");
             }
             node.error().ifPresent(error -> {
                 out.println("  %s %s  %s"
@@ -231,8 +231,8 @@ public final class ConsoleView {
                                 terminal.bold(node.name()),
                                 error.phase().label()));
                 wrapped(error.message()
-                        + ": none of its %d checks could be told"
-                                .formatted(node.findings().size()));
+                        + "; %s not evaluated"
+                                .formatted(Plural.count(node.findings().size(), "check")));
             });
         }
     }
@@ -257,7 +257,7 @@ public final class ConsoleView {
                             finding.waiverExpired() ? "expired" : "waived",
                             "%s %s by %s: %s"
                                     .formatted(
-                                            finding.waiverExpired() ? "the waiver held until" : "until",
+                                            finding.waiverExpired() ? "waiver was valid until" : "until",
                                             waiver.expires(),
                                             waiver.owner(),
                                             waiver.reason())));
@@ -268,14 +268,14 @@ public final class ConsoleView {
         }
     }
 
-    /** The file comes before the last step, which is the one that puts it into effect. */
+    /** Prints the fix steps. Files come before the last step, which applies them. */
     private void steps(Finding finding) {
         List<String> advice = finding.advice();
         String label = "fix";
         for (int i = 0; i < advice.size(); i++) {
             boolean last = i == advice.size() - 1;
             for (Finding.RenderedFile file : last ? finding.files() : List.<Finding.RenderedFile>of()) {
-                labelled(label, "write " + file.path() + (verbose ? ":" : " (its text: -v)"));
+                labelled(label, "write " + file.path() + (verbose ? ":" : " (use -v to show its content)"));
                 if (verbose) {
                     file.content().lines().forEach(line -> out.println(" ".repeat(INDENT + 14) + line));
                 }
@@ -286,7 +286,7 @@ public final class ConsoleView {
         }
     }
 
-    /** What is there to be copied is one word to the lines' ends. */
+    /** Prints a step without wrapping its command, so that it can be copied. */
     private void step(String label, String step) {
         String copy = Advice.of(step).copy();
         String head = " ".repeat(INDENT) + Text.pad(label.isEmpty() ? "" : label + ":", 10);
@@ -304,9 +304,9 @@ public final class ConsoleView {
                 .forEach(line -> out.println(" ".repeat(INDENT) + line));
     }
 
-    // ------------------------------------------------------------------ the end
+    // ------------------------------------------------------------------ summary
 
-    /** From so many clusters on, those that are well are a number. */
+    /** With this many clusters or more, healthy ones are only counted. */
     private static final int CLUSTERS = 5;
 
     private void clusters(Run run) {
@@ -329,14 +329,14 @@ public final class ConsoleView {
                                                         count.votes(),
                                                         count.expected(),
                                                         count.margin() >= 0
-                                                                ? "may lose " + count.margin()
-                                                                : "lacks " + -count.margin()))
-                                        .orElse("no member could tell whether it is quorate"))));
+                                                                ? "can lose " + count.margin()
+                                                                : "needs %d more".formatted(-count.margin())))
+                                        .orElse("quorum status unknown"))));
         more(told.size());
         int well = run.clusters().size() - told.size();
         if (well > 0) {
-            out.println(
-                    "  %d %sclusters: quorate, and may lose a vote".formatted(well, told.isEmpty() ? "" : "other "));
+            out.println("  %s: quorate, with at least one spare vote"
+                    .formatted(Plural.count(well, told.isEmpty() ? "cluster" : "other cluster")));
         }
     }
 
@@ -347,15 +347,15 @@ public final class ConsoleView {
         if (!found.differs() && found.unknown().isEmpty()) {
             out.println("  discovery: "
                     + (found.clusters() == 0
-                            ? "no cluster was read, so there is nothing to compare the inventory with"
-                            : "the inventory has every member of " + count));
+                            ? "no cluster was read, so the inventory could not be compared"
+                            : "the inventory contains all members of " + count));
             return;
         }
-        out.println("  discovery: inventory and member lists of %s differ".formatted(count));
+        out.println("  discovery: the inventory does not match the membership of %s".formatted(count));
         found.missing().stream().limit(DIFFERENCES).forEach(member -> {
             out.println("  %s %s  not in the inventory"
                     .formatted(signs.of(Finding.Status.FAIL), terminal.bold(Clean.line(member.member(), 80))));
-            wrapped("a member of cluster %s%s, says %s"
+            wrapped("member of cluster %s%s, according to %s"
                     .formatted(
                             Clean.line(member.cluster(), 80),
                             member.addresses().isEmpty()
@@ -370,16 +370,16 @@ public final class ConsoleView {
                             signs.of(Finding.Status.FAIL),
                             terminal.bold(stranger.host()),
                             switch (stranger.reason()) {
-                                case UNLISTED -> "in no cluster's list";
-                                case STANDALONE -> "stands alone";
+                                case UNLISTED -> "not listed by any cluster";
+                                case STANDALONE -> "standalone node";
                                 case OTHER_CLUSTER -> "in another cluster";
-                                case REMOVED -> "not a member any more";
+                                case REMOVED -> "no longer a member";
                             }));
             wrapped(Clean.line(stranger.message(), 1000));
         });
         more(found.strangers().size());
         found.unknown().stream().limit(DIFFERENCES).forEach(host -> {
-            out.println("  %s %s  its cluster could not be told"
+            out.println("  %s %s  cluster membership unknown"
                     .formatted(signs.of(Finding.Status.UNKNOWN), terminal.bold(host.host())));
             wrapped(Clean.line(host.why(), 600));
         });
@@ -388,7 +388,7 @@ public final class ConsoleView {
 
     private void more(int all) {
         if (all > DIFFERENCES) {
-            out.println("      and %d more: --report json=FILE has all".formatted(all - DIFFERENCES));
+            out.println("      and %d more; use --report json=FILE for the full list".formatted(all - DIFFERENCES));
         }
     }
 
@@ -421,7 +421,7 @@ public final class ConsoleView {
             parts.add(failing + " with failures");
         }
         if (unsure > 0) {
-            parts.add(unsure + " in doubt");
+            parts.add(unsure + " with unknown results");
         }
         long clusters = run.clusters().stream()
                 .filter(cluster ->
@@ -450,9 +450,9 @@ public final class ConsoleView {
     }
 
     /**
-     * The command that leads on.
+     * Prints the suggested next command.
      *
-     * @param mendable whether a fix has something to do, as far as that is known
+     * @param mendable whether a fix may have something to do
      */
     public void next(Run run, boolean mendable) {
         new Onward(typed, verbose, all).lines(run, mendable).forEach(line -> out.println("  " + line));

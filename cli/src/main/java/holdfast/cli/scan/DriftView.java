@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What is different between two runs, for a person: kind by kind, the worst first. */
+/** Prints the differences between two runs by kind, most severe first. */
 public final class DriftView {
 
     private static final int INDENT = 6;
@@ -24,18 +24,22 @@ public final class DriftView {
     private final PrintStream out;
     private final boolean verbose;
 
-    /** @param verbose whether to show all differences of a kind, however many */
+    /**
+     * Creates the view.
+     *
+     * @param verbose whether to show all differences without truncating
+     */
     public DriftView(Terminal terminal, boolean verbose) {
         this.terminal = terminal;
         this.out = terminal.out();
         this.verbose = verbose;
     }
 
-    /** Differences that say the same of several nodes are told once. */
+    /** A difference that is identical on several nodes and is printed once. */
     private record Told(Difference difference, List<String> where) {}
 
     public void show(Drift drift) {
-        String since = "%s%s of %s"
+        String since = "%s%s (%s)"
                 .formatted(
                         drift.since().what().isEmpty() ? "run " : drift.since().what() + " ",
                         Clean.line(drift.since().run(), 64),
@@ -43,7 +47,7 @@ public final class DriftView {
         out.println(
                 drift.any()
                         ? "  since %s: %s".formatted(since, summary(drift))
-                        : "  since %s: nothing has changed".formatted(since));
+                        : "  since %s: no changes".formatted(since));
         drift.remarks()
                 .forEach(remark -> Text.wrap(
                                 "note: " + Clean.line(remark, 600), Math.max(40, terminal.columns() - INDENT))
@@ -52,7 +56,7 @@ public final class DriftView {
             List<Told> told = told(drift, kind);
             told.stream().limit(verbose ? Integer.MAX_VALUE : SHOWN).forEach(this::line);
             if (!verbose && told.size() > SHOWN) {
-                out.println("    and %d more %s: -v shows them".formatted(told.size() - SHOWN, kind.words()));
+                out.println("    and %d more %s; use -v to show all".formatted(told.size() - SHOWN, kind.words()));
             }
         }
     }

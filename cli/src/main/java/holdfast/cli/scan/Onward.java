@@ -10,15 +10,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The command lines that lead on from a result.
+ * Suggests the next commands after a result.
  *
- * @param typed the one that led to it
- * @param verbose whether it has shown the evidence already
- * @param all whether it has shown each check on each node
+ * @param typed the command line that produced the result
+ * @param verbose whether the evidence was already shown
+ * @param all whether every check on every node was already shown
  */
 record Onward(Typed typed, boolean verbose, boolean all) {
 
-    /** What a scan is asked besides, as this program quotes it: a fix compares with nothing, and tells nobody. */
+    /**
+     * Options that only scan accepts, as quoted by this program. A fix neither compares runs nor sends notifications.
+     */
     private static final Pattern SCAN_ONLY =
             Pattern.compile(" (--discover|--deep|--fail-on-drift(=\\S+| (worse|any)(?= |$))?"
                     + "|--(since|shard|round|report|notify|notify-[a-z]+)[= ]('([^']|'\\\\'')*'|\\S)+)(?= |$)");
@@ -26,23 +28,27 @@ record Onward(Typed typed, boolean verbose, boolean all) {
     private static final Pattern TELLING =
             Pattern.compile(" --(report|notify|notify-[a-z]+)[= ]('([^']|'\\\\'')*'|\\S)+(?= |$)");
 
-    /** @param mendable whether a fix has something to do, as far as that is known */
+    /**
+     * Returns the suggestions.
+     *
+     * @param mendable whether a fix may have something to do
+     */
     List<String> lines(Run run, boolean mendable) {
         if (typed.line().isEmpty()) {
             return List.of();
         }
         List<String> lines = new ArrayList<>();
         boolean isShard = run.context().shard().isPresent() && typed.line().matches("\\S+ scan\\b.*");
-        // A shard that runs again would begin the next run, which waits for all the others.
+        // Re-running a shard would start a new run that waits for all other shards.
         boolean hasMore = !verbose && !isShard;
         if (mendable && run.findings().anyMatch(Finding::fixable) && fix().isPresent()) {
-            lines.add((isShard ? "next, for the hosts of all shards: " : "next: ") + fix().get());
+            lines.add((isShard ? "next (covers all shards): " : "next: ") + fix().get());
             if (hasMore) {
-                lines.add("or, for the evidence: " + quietly() + " -v");
+                lines.add("to see the evidence: " + quietly() + " -v");
             }
             return lines;
         }
-        // To see the evidence of what a fix has left, nobody should have to fix again.
+        // Do not suggest re-running a fix just to see evidence.
         boolean fixed = typed.line().matches("\\S+ fix\\b.*");
         run.findings()
                 .filter(finding -> finding.status() == Finding.Status.FAIL)
@@ -55,18 +61,18 @@ record Onward(Typed typed, boolean verbose, boolean all) {
                     }
                     lines.add("next: " + explained);
                     if (hasMore && !fixed) {
-                        lines.add("or, for the evidence: " + quietly() + " -v");
+                        lines.add("to see the evidence: " + quietly() + " -v");
                     }
                 });
         return lines;
     }
 
-    /** The command line without what writes files and tells people: nobody wants that twice for a second look. */
+    /** Returns the command line without report and notification options, which should not take effect twice. */
     private String quietly() {
         return TELLING.matcher(typed.line()).replaceAll("");
     }
 
-    /** The command line that leads from a scan to the plan of what mends it, and from a plan to the deed. */
+    /** Returns the dry run that follows a scan, or the fix that follows a dry run. */
     private Optional<String> fix() {
         String[] words = typed.line().split(" ", 3);
         if (words.length > 1 && words[1].equals("scan")) {

@@ -26,22 +26,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What is wrong, worst first, each headed by what is wrong and followed by what to do; what passes is a count. */
+/** Prints the failures, most severe first, each with a headline and fix steps. Passed checks are only counted. */
 final class Overview {
 
-    /** How many failing checks are told in full; the others have a line each. */
+    /** How many failing checks are shown in full. The others get one line each. */
     static final int IN_FULL = 10;
 
-    /** How many different sentences of one check are told. */
+    /** How many distinct messages are shown per check. */
     private static final int SENTENCES = 3;
 
-    /** How many causes that keep checks from an answer are told. */
+    /** How many causes of unknown results are shown. */
     private static final int DOUBTS = 5;
 
     private static final int NAMES = 6;
     private static final int SILENT = 5;
 
-    /** From so many nodes on, the worst of them are named. */
+    /** With more nodes than this, the most affected ones are listed. */
     private static final int MANY = 20;
 
     private static final int WORST = 10;
@@ -53,7 +53,11 @@ final class Overview {
     private final Steps steps;
     private final int inFull;
 
-    /** @param inFull how many failing checks are told with what to do about them */
+    /**
+     * Creates the view.
+     *
+     * @param inFull how many failing checks are shown with fix steps
+     */
     Overview(Terminal terminal, Typed typed, int inFull) {
         this.terminal = terminal;
         this.out = terminal.out();
@@ -62,13 +66,13 @@ final class Overview {
         this.steps = new Steps(terminal, out, INDENT + Steps.bullet(terminal), typed);
     }
 
-    /** Ends the message of a cluster's result from some of its members. */
+    /** The message suffix of a cluster result that covers only some members. */
     private static final Pattern SUBSET = Pattern.compile("\\(checked on (\\d+ of \\d+ members)\\)$");
 
     /**
-     * What has one headline.
+     * The findings under one headline.
      *
-     * @param reasons what is said of it, the worst first
+     * @param reasons the findings, most severe first
      */
     private record Topic(String headline, List<Reason> reasons) {
 
@@ -93,24 +97,25 @@ final class Overview {
         failing.stream().skip(inFull).forEach(this::brief);
         if (failing.size() > inFull) {
             if (inFull > 0) {
-                wrapped("--all shows what to do about these, too");
+                wrapped("use --all to see how to fix these");
             }
             out.println();
         }
         List<List<Reason>> doubts = doubts(reasons);
         doubts.stream().limit(DOUBTS).forEach(this::doubt);
         if (doubts.size() > DOUBTS) {
-            wrapped("and %d more causes of doubt: --all names them".formatted(doubts.size() - DOUBTS));
+            wrapped("and %s of unknown results; use --all to list them"
+                    .formatted(Plural.count(doubts.size() - DOUBTS, "more cause")));
             out.println();
         }
         notes(run);
         silent(run);
         foreign(run);
         if (isWell(run, reasons)) {
-            out.println("  " + signs.of(Finding.Status.PASS) + " " + terminal.bold("nothing is wrong")
+            out.println("  " + signs.of(Finding.Status.PASS) + " " + terminal.bold("no problems found")
                     + (run.checks().size() < Catalogue.ALL.size()
-                            ? " in the %d checks that were asked"
-                                    .formatted(run.checks().size())
+                            ? " (%s selected)"
+                                    .formatted(Plural.count(run.checks().size(), "check"))
                             : ""));
         }
         worst(run);
@@ -125,9 +130,9 @@ final class Overview {
                 && run.discovery().filter(found -> found.differs()).isEmpty();
     }
 
-    // ------------------------------------------------------------------ what is wrong
+    // ------------------------------------------------------------------ failures
 
-    /** What fails by check, the worst first: nodes that fail in different ways have one headline. */
+    /** Groups the failures by check, most severe first. Nodes that fail a check differently share one headline. */
     private static List<Topic> failing(List<Reason> reasons) {
         Map<String, List<Reason>> byCheck = new LinkedHashMap<>();
         reasons.stream()
@@ -140,7 +145,7 @@ final class Overview {
                 .toList();
     }
 
-    /** As the catalogue says it; what another version has asked says it for itself. */
+    /** Returns the catalog's problem statement, or the finding's message for a check that this version lacks. */
     private static String problem(String id, List<Reason> reasons) {
         return Catalogue.ALL.stream()
                 .filter(check -> check.id().equals(id))
@@ -180,8 +185,8 @@ final class Overview {
             }
         }
         if (topic.reasons().size() > told.size()) {
-            wrapped("and %d more in other words: --all shows them"
-                    .formatted(topic.reasons().size() - told.size()));
+            wrapped("and %s; use --all to see everything"
+                    .formatted(Plural.count(topic.reasons().size() - told.size(), "other message")));
         }
         if (alike) {
             steps(topic.reasons().get(0).finding());
@@ -203,13 +208,14 @@ final class Overview {
                 .forEach(out::println);
     }
 
-    /** The file comes before the last step, which is the one that puts it into effect. */
+    /** Prints the fix steps. Files come before the last step, which applies them. */
     private void steps(Finding finding) {
         List<String> advice = finding.advice();
         for (int i = 0; i < advice.size(); i++) {
             if (i == advice.size() - 1) {
                 finding.files()
-                        .forEach(file -> steps.print("write %s (its text: -v)".formatted(Clean.line(file.path()))));
+                        .forEach(file -> steps.print(
+                                "write %s (use -v to show its content)".formatted(Clean.line(file.path()))));
             }
             steps.print(Clean.block(advice.get(i)));
         }
@@ -219,9 +225,9 @@ final class Overview {
         Text.wrap(INDENT, text, terminal.columns()).forEach(out::println);
     }
 
-    // ------------------------------------------------------------------ what is not known
+    // ------------------------------------------------------------------ unknown results
 
-    /** What cannot be told, by its cause: one that keeps many checks from an answer is told once. */
+    /** Groups unknown results by cause, so that a cause affecting many checks is shown once. */
     private static List<List<Reason>> doubts(List<Reason> reasons) {
         Map<String, List<Reason>> byCause = new LinkedHashMap<>();
         reasons.stream()
@@ -243,8 +249,8 @@ final class Overview {
                 Finding.Status.UNKNOWN,
                 checks.size() == 1
                         ? "Unknown: " + Clean.line(same.get(0).finding().title())
-                        : "Unknown: %d checks, for the same reason".formatted(checks.size()));
-        wrapped("cannot tell  %s  on %s"
+                        : "Unknown: %d checks with the same cause".formatted(checks.size()));
+        wrapped("unknown  %s  on %s"
                 .formatted(Plural.list(checks, SENTENCES), topic.everywhere().names(NAMES)));
         wrapped(message);
         List<String> evidence = same.get(0).finding().evidence();
@@ -253,7 +259,7 @@ final class Overview {
         out.println();
     }
 
-    /** Results that change neither the exit code nor the counts of failures, but are no full pass. */
+    /** Prints results that affect neither the exit code nor the failure counts but are not a full pass. */
     private void notes(Run run) {
         List<String> lines = Stream.concat(
                         run.clusters().stream().flatMap(cluster -> cluster.findings().stream()),
@@ -281,7 +287,7 @@ final class Overview {
         }
         Matcher subset = SUBSET.matcher(finding.message());
         return subset.find()
-                ? Optional.of("cluster checks ran on %s; some need all members".formatted(subset.group(1)))
+                ? Optional.of("cluster checks ran on %s; some require all members".formatted(subset.group(1)))
                 : Optional.empty();
     }
 
@@ -298,7 +304,7 @@ final class Overview {
                                             .orElse(""))));
         }
         if (silent.size() > SILENT) {
-            wrapped("and %d more nodes: --all names them".formatted(silent.size() - SILENT));
+            wrapped("and %s; use --all for the full list".formatted(Plural.count(silent.size() - SILENT, "more node")));
         }
         if (!silent.isEmpty()) {
             out.println();
@@ -313,13 +319,13 @@ final class Overview {
         if (!names.isEmpty()) {
             Text.wrap(
                             "  " + signs.of(Finding.Status.SKIP) + " ",
-                            "not Proxmox VE, so that most checks do not apply: %s".formatted(Plural.list(names, NAMES)),
+                            "not Proxmox VE, so most checks do not apply: %s".formatted(Plural.list(names, NAMES)),
                             terminal.columns())
                     .forEach(out::println);
         }
     }
 
-    // ------------------------------------------------------------------ the whole fleet
+    // ------------------------------------------------------------------ fleet summary
 
     private void worst(Run run) {
         if (run.nodes().size() <= MANY) {
@@ -334,14 +340,14 @@ final class Overview {
                 .toList();
         if (!worst.isEmpty()) {
             Text.wrap(
-                            "  worst nodes: ",
-                            "%s (-l %s scans one alone)".formatted(String.join(", ", worst), worst.get(0)),
+                            "  most affected: ",
+                            "%s (to scan just one, use -l %s)".formatted(String.join(", ", worst), worst.get(0)),
                             terminal.columns())
                     .forEach(out::println);
         }
     }
 
-    /** One failure of a severity counts more than all that a node can have of the next one. */
+    /** One failure outweighs any number of failures of a lower severity. */
     private static long weight(NodeResult node) {
         return node.findings().stream()
                 .filter(finding -> finding.status() == Finding.Status.FAIL)
@@ -354,7 +360,7 @@ final class Overview {
                 .sum();
     }
 
-    /** How many checks pass wherever they apply, by area. */
+    /** Prints, by area, how many checks pass on every node they apply to. */
     private void passed(Run run) {
         Map<String, List<Finding>> byCheck = new TreeMap<>();
         Stream.concat(
@@ -378,7 +384,7 @@ final class Overview {
         if (!words.isEmpty()) {
             Text.wrap(
                             "  " + signs.of(Finding.Status.PASS) + " ",
-                            "checks that pass: " + String.join(", ", words),
+                            "checks passed: " + String.join(", ", words),
                             terminal.columns())
                     .forEach(out::println);
         }
@@ -388,7 +394,7 @@ final class Overview {
         return count[0] == count[1] ? Integer.toString(count[0]) : "%d of %d".formatted(count[0], count[1]);
     }
 
-    /** The worst failure in a few words, for the end of the screen. */
+    /** Summarizes the most severe failure for the end of the output. */
     static Optional<String> worstFailure(Run run) {
         return failing(Reason.of(run, false)).stream()
                 .findFirst()

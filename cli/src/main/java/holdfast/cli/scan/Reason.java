@@ -11,16 +11,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A finding that says the same of several nodes, told once.
+ * A finding that is identical on several nodes and is printed once.
  *
- * @param where the nodes, and clusters as such
+ * @param where the affected nodes and clusters
  */
 record Reason(Finding finding, List<String> where) {
 
     /**
-     * The worst first. Nodes that could not be read have none.
+     * Groups a run's findings, most severe first, omitting nodes that could not be read.
      *
-     * @param everything with what passes and does not apply, and what differs in its evidence alone apart
+     * @param everything whether to include passed and skipped checks, and to separate findings that differ only in
+     *     evidence
      */
     static List<Reason> of(Run run, boolean everything) {
         Map<String, Reason> reasons = new LinkedHashMap<>();
@@ -60,7 +61,7 @@ record Reason(Finding finding, List<String> where) {
         };
     }
 
-    /** The names, as many as fit into a line. */
+    /** Returns the names, truncated to the given number. */
     String names(int most) {
         return Plural.list(where, most);
     }

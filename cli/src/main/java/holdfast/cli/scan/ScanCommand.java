@@ -54,19 +54,19 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Checks every selected node and changes nothing. */
+/** Checks the selected nodes without changing anything. */
 @Command(
         name = "scan",
-        description = "Checks every selected node, changes nothing.",
+        description = "Check the selected nodes against the policy (read-only).",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:all is as the policy wants it",
-            "1:a finding at or above --fail-on; with --fail-on-drift only drift and waivers that are over; with --discover also a difference between the inventory and a cluster",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
-            "3:a node or check could not be told, the run not be stored, or a notification not be sent",
+            "0:passed",
+            "1:findings at or above --fail-on; with --fail-on-drift, only drift and expired waivers; with --discover, also a mismatch between the inventory and a cluster",
+            "2:usage, inventory or policy error; no node was contacted",
+            "3:a node is unreachable, a result is unknown, or storing the run or sending a notification failed",
             "130:interrupted"
         },
         footer = {
@@ -75,7 +75,7 @@ import picocli.CommandLine.Spec;
             "  holdfast scan -i root@pve1.example.com,",
             "  holdfast scan -i inventories/fleet -l 'prod:!canary' --report json=scan.json",
             "  holdfast scan -i fleet.yml -u ops -b -t sshd,time -v",
-            "  holdfast scan -i fleet.yml --discover    # is every member of each cluster in it?",
+            "  holdfast scan -i fleet.yml --discover    # find members missing from the inventory",
             "  holdfast scan -i fleet.yml --since approved --fail-on-drift --report html=fleet.html",
             "  holdfast scan -i fleet.yml --notify mail=ops@example.com --notify-on critical,waiver"
         })
@@ -105,19 +105,14 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
     @Mixin
     private ShardOptions shards = new ShardOptions();
 
-    @Option(
-            names = "--discover",
-            description = "also compare the inventory with the clusters' own lists of their members")
+    @Option(names = "--discover", description = "Also compare the inventory with each cluster's member list")
     private boolean discover;
 
-    @Option(
-            names = "--deep",
-            description =
-                    "ask again for what is dear and was answered earlier on this day, and have all answers sent whole")
+    @Option(names = "--deep", description = "Ignore the cache: re-run expensive probes and transfer all output in full")
     private boolean deep;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     private final Environment environment;
@@ -137,7 +132,7 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
         try {
             return scan(screen, notices, notifier);
         } catch (UsageError | ProblemsException e) {
-            // Somebody who waits for news must not take silence for good news.
+            // Notify about the failure, so that no notification is not mistaken for a clean scan.
             notifier.failed(
                     store, series(), e instanceof UsageError usage ? usage.why() : String.valueOf(e.getMessage()));
             throw e;
@@ -150,7 +145,7 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
         try {
             new Notifier(notify.channels(), notify.topics(), notices).failed(store, series(), why);
         } catch (UsageError | ProblemsException e) {
-            notices.trouble("and nobody could be told: " + e.getMessage());
+            notices.trouble("the failure notification could not be sent: " + e.getMessage());
         }
     }
 
@@ -180,20 +175,21 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
                             .of(part.number(), selected))
                     .orElse(selected);
             if (shard.isPresent() && hosts.isEmpty()) {
-                notices.accept("shard %s has no host: all went to others, and a cluster's members stay together"
-                        .formatted(shard.get().label()));
+                notices.accept(
+                        "shard %s has no hosts: all were assigned to other shards, because clusters are never split"
+                                .formatted(shard.get().label()));
             }
             Optional<RunLookup.Former> earlier = Optional.ofNullable(since.since)
                     .flatMap(wanted -> archive.runs().former(wanted, context.series()));
             Optional<RunLookup.Former> former = earlier.map(found -> shard.isEmpty() ? found : found.only(hosts));
             if (since.since != null && former.isEmpty()) {
                 notices.trouble(
-                        "there is no earlier run of the same hosts and checks: this one is the first to compare with");
+                        "no earlier run of the same hosts and checks to compare with; later scans can compare with this one");
             }
-            Visit visit = visit(notices, archive, checks, loaded, hosts, context);
-            Run run = visit.run();
+            Visit scanned = visit(notices, archive, checks, loaded, hosts, context);
+            Run run = scanned.run();
             Optional<Drift> drift = former.map(found -> Drift.between(found.run(), run, found.what()));
-            // Looked up before this run is the last one itself.
+            // Look up the last run before this one is stored.
             Optional<Drift> compared = drift.or(() ->
                     Stream.concat(files.stream().map(RunOptions.ReportFile::format), options.printed().stream())
                                     .anyMatch(format -> format != ReportFormat.JSON)
@@ -210,7 +206,7 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
                 archive.keep(run, Optional.empty());
                 kept = new ShardedRun.Kept(Optional.of(run), Optional.empty());
             }
-            archive.remember(visit.uses());
+            archive.remember(scanned.uses());
             Function<ReportFormat, Reported> reported = format -> options.heading.on(
                     ReportData.of(archive, run, format == ReportFormat.JSON ? drift : compared, format));
             if (options.printed().isPresent()) {
@@ -219,15 +215,15 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
             } else {
                 new ConsoleView(screen, options.verbose(), options.all, options.typed(spec)).show(run, drift);
             }
-            // Who is told hears of the whole run, from the shard that was the last.
+            // The shard that finishes last sends the notifications for the entire run.
             boolean told = kept.whole().isEmpty()
                     || notifier.send(archive, kept.whole().get(), earlier.map(RunLookup.Former::run));
             if (kept.trouble().isPresent()) {
                 notifier.failed(store, context.series(), kept.trouble().get());
             }
-            // Last: a file that cannot be written hides neither the result nor the news.
+            // Write the reports last, so that a write failure suppresses neither the result nor the notifications.
             RunOptions.write(files, reported);
-            // Without a run to compare with, nothing is known to be as it was.
+            // Without an earlier run to compare with, every failure counts.
             int code = since.threshold().isPresent() && drift.isPresent()
                     ? run.exitCodeByDrift(since.threshold().get().reached(drift.get()))
                     : run.exitCode(threshold);
@@ -235,10 +231,10 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
         }
     }
 
-    /** The run, and who used the API of its clusters. */
+    /** The run and the API usage of its clusters. */
     private record Visit(Run run, Map<String, ApiUse> uses) {}
 
-    @SuppressWarnings("try") // what is said on Ctrl-C is only there to be closed
+    @SuppressWarnings("try") // the interrupt hook is only opened and closed
     private Visit visit(
             Notices notices,
             Archive archive,
@@ -248,10 +244,10 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
             Run.Context context)
             throws InterruptedException {
         LiveProgress progress = notices.progress();
-        // Ctrl-C ends the process with 130; the person is told what that means for the nodes.
+        // Ctrl-C exits with 130. Reassure the user that the nodes are unaffected.
         try (Sessions sessions = ssh.sessions(notices);
-                OnInterrupt interrupted = OnInterrupt.saying(() -> progress.interrupt(
-                        "holdfast: interrupted; a scan changes nothing, so nothing is left half done"));
+                OnInterrupt interrupted = OnInterrupt.saying(() ->
+                        progress.interrupt("holdfast: interrupted; scans are read-only, so nothing was changed"));
                 LiveProgress live = progress.start(hosts.size())) {
             Instant started = environment.now();
             StoredPast past = archive.past(deep);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
-/** Which part of the hosts this machine takes, where several scan them together. */
+/** Selects this machine's share of the hosts when several machines scan a fleet together. */
 public final class ShardOptions {
 
     static final class OfOption implements ITypeConverter<Shard> {
@@ -21,10 +21,10 @@ public final class ShardOptions {
         public Shard convert(String value) {
             return Shard.of(value.strip(), 0)
                     .orElseThrow(() -> new Expected(
-                            "I/N with I from 1 to N, and N at most %d, such as 3/8".formatted(Shard.MOST),
+                            "I/N with I from 1 to N and N at most %d, such as 3/8".formatted(Shard.MOST),
                             value,
                             value.strip().startsWith("0/")
-                                    ? "; shards count from 1: where a number counts from 0, as JOB_COMPLETION_INDEX of Kubernetes does, add 1"
+                                    ? "; shards are numbered from 1, so add 1 to a zero-based index such as Kubernetes' JOB_COMPLETION_INDEX"
                                     : ""));
         }
     }
@@ -32,8 +32,7 @@ public final class ShardOptions {
     @Option(
             names = "--shard",
             paramLabel = "I/N",
-            description =
-                    "take only the I-th of N parts of the selected hosts, from 1/N to N/N; the parts become one run in the --store that all use",
+            description = "Scan only shard I of N (1/N to N/N); shards that share a --store are merged into one run",
             converter = OfOption.class)
     private @Nullable Shard shard;
 
@@ -41,16 +40,16 @@ public final class ShardOptions {
             names = "--round",
             paramLabel = "NAME",
             description =
-                    "what only these N parts share, such as a pipeline's number (default: those of the same six hours belong together)")
+                    "ID shared by the N shards of one run, such as a pipeline number (default: shards within six hours belong together)")
     private @Nullable String round;
 
-    /** Mistakes that can be told before anything is contacted. */
+    /** Validates the options before any node is contacted. */
     public void validate() {
         if (round != null && shard == null) {
-            throw new UsageError("--round names what the parts of a run share: add --shard I/N");
+            throw new UsageError("--round requires --shard I/N");
         }
         if (round != null && !round.matches("[A-Za-z0-9][A-Za-z0-9._:/-]{0,99}")) {
-            throw new UsageError("--round takes a name of letters, digits, dots, dashes, colons and slashes, not '%s'"
+            throw new UsageError("--round must contain only letters, digits, dots, dashes, colons and slashes, not '%s'"
                     .formatted(round));
         }
     }
@@ -59,16 +58,22 @@ public final class ShardOptions {
         return Optional.ofNullable(shard).map(part -> part.in(round == null ? "" : round));
     }
 
-    /** What the parts of this run have in common. */
+    /** Returns the round that this run's shards share. */
     Round round(Shard part, String series) {
         return new Round(series, round == null ? "" : round, part.count());
     }
 
-    /** Of what they say of some members, the same holds for all when the others say it, too: nothing is compared or counted. */
+    /**
+     * Checks that evaluate each member independently, without comparing or counting, so that equal results from all
+     * shards hold for the entire cluster.
+     */
     static final Set<String> OF_EACH_MEMBER = Set.of(
             "cluster.encryption", "cluster.links", "cluster.margin", "cluster.quorum", "cluster.votes", "ha.fencing");
 
-    /** What putting parts together has to know of the checks: users and rights stand in files that all members share. */
+    /**
+     * Returns what merging needs to know about the checks. Users and permissions are stored in files that all members
+     * share.
+     */
     public static Merge.Checks checks() {
         return new Merge.Checks(
                 Catalogue.ALL.stream().map(Check::id).toList(),

@@ -6,7 +6,7 @@ import holdfast.cli.console.Text;
 import holdfast.result.Finding;
 import java.util.Locale;
 
-/** Verdicts and severities as a terminal shows them. */
+/** Terminal symbols and colors for statuses and severities. */
 record Signs(Terminal terminal) {
 
     String of(Finding.Status status) {
@@ -19,7 +19,7 @@ record Signs(Terminal terminal) {
         };
     }
 
-    /** In a column of its own. */
+    /** Returns the severity padded to its column width. */
     String column(Severity severity) {
         return paint(severity, Text.pad(severity.label().toUpperCase(Locale.ROOT), 10));
     }

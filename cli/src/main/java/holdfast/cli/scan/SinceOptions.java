@@ -6,14 +6,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which earlier run a scan is compared with, and what that means for its exit code. */
+/** Selects the earlier run to compare with, and how drift affects the exit code. */
 public final class SinceOptions {
 
     @Option(
             names = "--since",
             paramLabel = "RUN",
-            description =
-                    "tell what is different from an earlier run: last, approved, a run's id or the beginning of it, or a JSON report")
+            description = "Show changes since an earlier run: last, approved, a run ID or ID prefix, or a JSON report")
     public @Nullable String since;
 
     @Option(
@@ -22,23 +21,23 @@ public final class SinceOptions {
             arity = "0..1",
             fallbackValue = "worse",
             description =
-                    "the exit code is 1 for what is worse than in the run of --since (any: for what is better too), and no longer for what fails as it did then",
+                    "Exit with code 1 only if something got worse since the --since run, or with 'any' if anything changed; unchanged failures are ignored",
             converter = DriftThreshold.OfOption.class,
             completionCandidates = DriftThreshold.OfOption.class)
     @Nullable
     private DriftThreshold failOn;
 
-    /** Mistakes that can be told before anything is contacted. */
+    /** Validates the options before any node is contacted. */
     public void validate() {
         if (failOn == null) {
             return;
         }
         if (since == null) {
-            throw new UsageError("--fail-on-drift: since when? Add --since last, --since approved or --since RUN");
+            throw new UsageError("--fail-on-drift requires --since last, --since approved or --since RUN");
         }
     }
 
-    /** How much drift is a failure; empty where each failure is one, as without an earlier run. */
+    /** Returns the drift that counts as a failure; empty if every failed check counts. */
     Optional<DriftThreshold> threshold() {
         return Optional.ofNullable(failOn);
     }

@@ -12,12 +12,12 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 
-/** What became of the policies' waivers in a scan. */
+/** Reviews the policy's waivers after a scan. */
 public final class Waivers {
 
     private Waivers() {}
 
-    /** Waivers against all that is known: every check, and every host of the inventory, selected or not. */
+    /** Reviews the waivers against all checks and all inventory hosts, whether selected or not. */
     public static List<WaiverReview> reviewed(
             Inventory inventory, List<Assignment> assignments, Scan.Result result, Instant now) {
         return WaiverReview.of(

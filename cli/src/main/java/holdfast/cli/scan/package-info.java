@@ -1,4 +1,4 @@
-/** {@code scan}: its options, its screen, and who is told of its result. */
+/** The {@code scan} command, with its options, console output and notifications. */
 @NullMarked
 package holdfast.cli.scan;
 
