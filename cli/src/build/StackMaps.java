@@ -14,8 +14,8 @@ import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Opcodes;
 
 /**
- * Gives the classes of a jar that were compiled for Java 5, as picocli is, the stack maps of newer ones: without them they
- * stay out of the JVM's cache, and JDK 25 crashes when it writes one (docs/adr/0003).
+ * Adds stack maps to the classes in a JAR that were compiled for Java 5, such as picocli's. Without them the classes
+ * are excluded from the JVM's cache, and JDK 25 crashes when writing one (docs/adr/0003).
  */
 final class StackMaps {
 
@@ -28,7 +28,9 @@ final class StackMaps {
                 FileSystem jar = FileSystems.newFileSystem(file)) {
             List<Path> classes;
             try (Stream<Path> all = Files.walk(jar.getPath("/"))) {
-                classes = all.filter(path -> path.toString().endsWith(".class")).sorted().toList();
+                classes = all.filter(path -> path.toString().endsWith(".class"))
+                        .sorted()
+                        .toList();
             }
             for (Path path : classes) {
                 byte[] bytes = Files.readAllBytes(path);
@@ -40,7 +42,7 @@ final class StackMaps {
                 }
             }
         }
-        System.out.println("stack maps for " + changed + " classes");
+        System.out.println("added stack maps to " + changed + " classes");
     }
 
     private static byte[] withStackMaps(byte[] bytes, ClassLoader loader) {

@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Lists the checks, or explains one. */
+/** Lists the checks, or describes one. */
 @Command(
         name = "checks",
-        description = "Lists the checks; with an ID explains one: why, what it reads, what mends it.",
+        description = "List all checks, or describe one: its purpose, what it reads, and how to fix it.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         footer = {"", "Examples:", "  holdfast checks", "  holdfast checks sshd.root-login"})
 final class ChecksCommand implements Callable<Integer> {
 
-    @Parameters(arity = "0..1", paramLabel = "ID", description = "a check's id")
+    @Parameters(arity = "0..1", paramLabel = "ID", description = "Check ID")
     @Nullable
     private String id;
 
@@ -54,7 +54,7 @@ final class ChecksCommand implements Callable<Integer> {
         Check<?> check = Catalogue.ALL.stream()
                 .filter(one -> one.id().equals(wanted))
                 .findFirst()
-                .orElseThrow(() -> new UsageError("there is no check '%s'%s; 'holdfast checks' lists them"
+                .orElseThrow(() -> new UsageError("unknown check '%s'%s; run 'holdfast checks' to list all checks"
                         .formatted(
                                 wanted,
                                 Problems.hint(

@@ -30,10 +30,10 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * What can follow in an unfinished command line.
+ * The shell completions for a partial command line.
  *
- * @param kind {@code files} and {@code directories} are the shell's own business, {@code words} are here
- * @param words the whole last word, as it could be, with what it means
+ * @param kind {@code files} or {@code directories}, which the shell completes itself, or {@code words}
+ * @param words the candidates for the last word, with their descriptions
  */
 record Completion(String kind, Map<String, String> words) {
 
@@ -41,13 +41,15 @@ record Completion(String kind, Map<String, String> words) {
     private static final Completion DIRECTORIES = new Completion("directories", Map.of());
     private static final Completion NOTHING = new Completion("words", Map.of());
 
-    /** What no shell expands, splits or runs: names come from inventories, and a shell takes the word as it is. */
+    /**
+     * Characters that no shell expands, splits on or executes. Names come from inventories and are inserted unquoted.
+     */
     private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}_.,:@%+=/~-]*");
 
-    /** A shell shows them all below each other. */
+    /** Limits the candidates, because the shell lists all of them. */
     private static final int MOST = 300;
 
-    /** The kind, and a line for each word: a tab stands between it and its meaning. */
+    /** Returns the kind, followed by one line per candidate with a tab before its description. */
     String text() {
         StringBuilder text = new StringBuilder(kind).append('\n');
         words.entrySet().stream()
@@ -59,7 +61,11 @@ record Completion(String kind, Map<String, String> words) {
         return text.toString();
     }
 
-    /** @param typed the words behind the program's name; the last is the one that is being typed, and may be empty */
+    /**
+     * Completes a command line.
+     *
+     * @param typed the arguments after the program name; the last one is being typed and may be empty
+     */
     static Completion of(Environment environment, List<String> typed) {
         List<String> words = typed.isEmpty() ? List.of("") : typed;
         String last = words.get(words.size() - 1);
@@ -101,11 +107,11 @@ record Completion(String kind, Map<String, String> words) {
     }
 
     /**
-     * Where in a command line somebody is.
+     * The parser state at the cursor.
      *
      * @param awaiting the option whose value comes next
-     * @param positionals how many words stand there that belong to no option
-     * @param literal whether options are none any more
+     * @param positionals the number of positional arguments so far
+     * @param literal whether {@code --} has ended the options
      * @param inventory the values of {@code -i} so far
      */
     private record Place(
@@ -129,7 +135,7 @@ record Completion(String kind, Map<String, String> words) {
                     }
                     awaiting = Optional.empty();
                 } else if (!literal && word.equals("--")) {
-                    // Behind it schedule takes what a scan does.
+                    // After "--", schedule accepts the options of scan.
                     boolean scan = verb.qualifiedName().contains(" schedule ");
                     verb = scan
                             ? new CommandLine(new ScanCommand(environment), Commands.factory(environment))
@@ -154,7 +160,7 @@ record Completion(String kind, Map<String, String> words) {
             return new Place(environment, verb, awaiting, positionals, literal, inventory);
         }
 
-        /** Of several short ones in a word the last may take a value. */
+        /** In a cluster of short options, only the last one can take a value. */
         private static OptionSpec option(CommandSpec verb, String word) {
             String name = word.replaceFirst("=.*", "");
             return verb.findOption(name.startsWith("--") ? name : "-" + name.charAt(name.length() - 1));
@@ -189,7 +195,7 @@ record Completion(String kind, Map<String, String> words) {
         return description.length == 0 ? "" : description[0].replace("%%", "%");
     }
 
-    /** Its label says what a value is, here as in the help. */
+    /** Completes a value based on its parameter label, as shown in the help. */
     private static Completion value(Place place, ArgSpec argument, String before, String begun) {
         Map<String, String> offered = new LinkedHashMap<>();
         if (argument.completionCandidates() != null) {
@@ -233,7 +239,7 @@ record Completion(String kind, Map<String, String> words) {
     }
 
     private static Completion runs(Place place, ArgSpec argument, String before, String begun) {
-        // A report's file is a run, too; its name has a slash or an ending, and no run's id has.
+        // A run can also be a report file. File names contain a slash or an extension; run IDs never do.
         boolean report = argument instanceof PositionalParamSpec && (begun.contains("/") || begun.contains("."));
         return report && before.isEmpty() ? FILES : starting(RunNames.newest(place.environment()), before, begun);
     }
@@ -258,7 +264,7 @@ record Completion(String kind, Map<String, String> words) {
         return named;
     }
 
-    /** Of a list with commas the last entry is the one that is being typed. */
+    /** Completes the last entry of a comma-separated list. */
     private static Completion listed(Map<String, String> words, String before, String begun) {
         int comma = begun.lastIndexOf(',') + 1;
         return starting(words, before + begun.substring(0, comma), begun.substring(comma));
@@ -283,7 +289,7 @@ record Completion(String kind, Map<String, String> words) {
         return text.substring(text.indexOf(last) + 1);
     }
 
-    /** The files whose path begins so, where something else stands in the same word: shells do not look behind that. */
+    /** Completes a path that follows a prefix in the same word, which shells cannot do themselves. */
     private static Completion files(String before, String begun) {
         int slash = begun.lastIndexOf('/') + 1;
         String directory = begun.substring(0, slash);
@@ -302,7 +308,7 @@ record Completion(String kind, Map<String, String> words) {
         return starting(files, before, begun);
     }
 
-    /** A shell leaves the tilde in a word that is being typed. */
+    /** Expands a leading tilde, which the shell leaves in a word that is being completed. */
     static String home(String path) {
         return path.startsWith("~/") ? System.getProperty("user.home", "") + path.substring(1) : path;
     }

@@ -18,40 +18,37 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Prints a completion script, and answers what such a script asks. */
+/** Prints a shell completion script and supplies the candidates that the script requests. */
 @Command(
         name = "completion",
-        description = "Prints a completion script for a shell.",
+        description = "Print a shell completion script.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         footer = {
             "",
-            "The packages bring it along. It completes verbs, options, files, checks, tags, runs, and the nodes of the inventory that is named.",
+            "The holdfast packages already include these scripts. They complete commands, options, files, checks, tags, runs, and the hosts of the given inventory.",
             "",
             "Examples:",
-            "  source <(holdfast completion bash)    # for zsh the same with zsh",
+            "  source <(holdfast completion bash)    # or zsh",
             "  holdfast completion fish > ~/.config/fish/completions/holdfast.fish"
         })
 final class CompletionCommand implements Callable<Integer> {
 
-    /** The shells that are served. */
+    /** The supported shells. */
     static final class Shells extends Choice.OfWords {
         Shells() {
             super("bash", "zsh", "fish");
         }
     }
 
-    @Option(
-            names = "--candidates",
-            hidden = true,
-            description = "what can follow these words, the last of them unfinished")
+    @Option(names = "--candidates", hidden = true, description = "List the completions for the last of the given words")
     private boolean candidates;
 
-    @Parameters(paramLabel = "SHELL", description = "bash, zsh or fish", completionCandidates = Shells.class)
+    @Parameters(paramLabel = "SHELL", description = "Shell: bash, zsh or fish", completionCandidates = Shells.class)
     private List<String> words = new ArrayList<>();
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
     private final Environment environment;
@@ -69,7 +66,7 @@ final class CompletionCommand implements Callable<Integer> {
             return 0;
         }
         if (words.size() != 1) {
-            throw new ParameterException(spec.commandLine(), "one shell is needed: bash, zsh or fish");
+            throw new ParameterException(spec.commandLine(), "specify exactly one shell: bash, zsh or fish");
         }
         terminal.out().print(script(new Shells().convert(words.get(0))));
         return 0;
@@ -79,7 +76,7 @@ final class CompletionCommand implements Callable<Integer> {
         String name = "completion." + shell;
         try (InputStream script = CompletionCommand.class.getResourceAsStream(name)) {
             if (script == null) {
-                throw new IllegalStateException(name + " is not in this program");
+                throw new IllegalStateException(name + " is missing from this build");
             }
             return new String(script.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

@@ -25,21 +25,21 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Shows what is in force where the command line is silent, and who says so. */
+/** Shows the settings that apply when no option overrides them, and their sources. */
 @Command(
         name = "config",
-        description = "Shows which settings are in force, and from where.",
+        description = "Show the effective settings and where they come from.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         exitCodeListHeading = ExitCode.HEADING,
-        exitCodeList = {"0:shown", "2:a mistake in a file or variable of settings"},
+        exitCodeList = {"0:success", "2:invalid settings file or environment variable"},
         footer = {
             "",
             "Examples:",
             "  holdfast config",
             "  holdfast config --format json | jq -r '.settings[].key'",
             "",
-            "Settings stand in ~/.config/holdfast/config.yml, a line each:",
+            "Settings are read from ~/.config/holdfast/config.yml, one per line:",
             "  inventory: ~/fleet",
             "  store: ~/fleet/history.db"
         })
@@ -86,11 +86,13 @@ final class ConfigCommand implements Callable<Integer> {
                                     row.source().isEmpty() ? "" : "  " + row.source()));
         }
         terminal.out().println();
-        settings.own().ifPresent(file -> terminal.out().println("yours:    " + file(file)));
+        settings.own().ifPresent(file -> terminal.out().println("user:     " + file(file)));
         terminal.out()
-                .println("project:  " + settings.project().map(Path::toString).orElse("no holdfast.yml here or above"));
-        terminal.out()
-                .println("An option counts most, then a variable HOLDFAST_…, then the project's file, then yours.");
+                .println("project:  "
+                        + settings.project()
+                                .map(Path::toString)
+                                .orElse("no holdfast.yml in this directory or its parents"));
+        terminal.out().println("Precedence: command-line options, HOLDFAST_… variables, project file, user file.");
         settings.ignored().forEach(new Notices(environment, false));
         return 0;
     }
@@ -98,29 +100,29 @@ final class ConfigCommand implements Callable<Integer> {
     private static String source(Setting setting) {
         List<String> missing = setting.missing();
         return setting.source()
-                + (missing.isEmpty() ? "" : " (not there: %s)".formatted(Clean.line(String.join(", ", missing), 300)));
+                + (missing.isEmpty() ? "" : " (not found: %s)".formatted(Clean.line(String.join(", ", missing), 300)));
     }
 
     private static String file(Path file) {
-        return file + (Files.exists(file) ? "" : " (not there)");
+        return file + (Files.exists(file) ? "" : " (not found)");
     }
 
     private static String padded(String text, int width) {
         return text + " ".repeat(Math.max(0, width - text.length()));
     }
 
-    /** What stands for a key that nobody has set. */
+    /** Describes the default of a key that is not set. */
     private String usual(Key key) {
         return switch (key) {
             case INVENTORY -> {
                 List<String> sources = new AnsibleOptions().configuration().inventory();
-                yield sources.isEmpty() ? "-" : "%s (Ansible's)".formatted(String.join(", ", sources));
+                yield sources.isEmpty() ? "-" : "%s (from Ansible)".formatted(String.join(", ", sources));
             }
             case POLICY -> "baseline";
             case SSH_CONFIG -> "~/.ssh/config, /etc/ssh/ssh_config";
-            case FORKS -> "as many as this machine and the way to the nodes bear";
+            case FORKS -> "automatic";
             case STORE -> environment.state().resolve("history.db").toString();
-            case NOTIFY_SMTP -> "this machine's sendmail";
+            case NOTIFY_SMTP -> "local sendmail";
             case TEMPLATES, NOTIFY, NOTIFY_ON, NOTIFY_PASSWORD, NOTIFY_FROM, NOTIFY_SECRET, NOTIFY_CA, TRUST -> "-";
         };
     }
@@ -131,19 +133,19 @@ final class ConfigCommand implements Callable<Integer> {
                 .toList();
     }
 
-    /** What stands in a webhook's address but its host is often a secret, and so may be a command's arguments. */
+    /** Masks secrets, which are common in webhook URLs (except for the host) and in command arguments. */
     private static String withoutSecrets(String value) {
         return value.replaceFirst("^(webhook=\\w+://)([^/]*@)?([^/?#]*).*", "$1$3/…")
                 .replaceFirst("^(smtp\\S*://[^:@/]*):.*@", "$1:…@")
                 .replaceFirst("^(command=\\S+) .*", "$1 …");
     }
 
-    /** An address with a password is refused wherever it is used. */
+    /** A store URL that contains a password is rejected everywhere. */
     private static String store(String value) {
         try {
             return value.equals("none") ? value : StoreAddress.of(value).text();
         } catch (StoreException e) {
-            return "refused: " + e.why();
+            return "rejected: " + e.why();
         }
     }
 

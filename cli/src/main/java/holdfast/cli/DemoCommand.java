@@ -18,31 +18,28 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Three practice nodes in this process, and a real scan of them. */
+/** Starts three simulated nodes in this process and runs a real scan against them. */
 @Command(
         name = "demo",
-        description = "Starts three practice nodes on this machine, with faults, and scans them over SSH.",
+        description = "Start three misconfigured simulated nodes locally and scan them over SSH.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         exitCodeListHeading = ExitCode.HEADING,
-        exitCodeList = {
-            "0:all worked; the nodes have faults, and the scan found them",
-            "3:the scan could not tell something"
-        },
+        exitCodeList = {"0:success: the scan found the nodes' intentional problems", "3:some results are unknown"},
         footer = {
             "",
             "Examples:",
             "  holdfast demo",
-            "  holdfast demo --keep    # keep the nodes up, to try fix and other commands on them"
+            "  holdfast demo --keep    # keep the nodes running to try fix and other commands"
         })
 final class DemoCommand implements Callable<Integer> {
 
-    @Option(names = "--keep", description = "keep the nodes up until Ctrl-C")
+    @Option(names = "--keep", description = "Keep the nodes running until Ctrl-C")
     private boolean keep;
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "show the evidence of each finding")
+            description = "Show the evidence for each finding")
     private boolean verbose;
 
     @Mixin
@@ -62,19 +59,20 @@ final class DemoCommand implements Callable<Integer> {
         String program = RunOptions.program();
         if (!PracticeCluster.hasPerlLibrary()) {
             throw new UsageError(
-                    "the demo cannot start: its simulated nodes need Perl's standard library (real scans do not). On Debian: apt install perl");
+                    "cannot start the demo: the simulated nodes require Perl's standard library (real scans do not). On Debian: apt install perl");
         }
         try {
             // The simulated nodes' commands are scripts in a temporary directory.
             System.setProperty("java.io.tmpdir", ExecutableDirectory.temporary().toString());
         } catch (IOException e) {
-            throw new UsageError("the demo cannot start: " + e.getMessage());
+            throw new UsageError("cannot start the demo: " + e.getMessage());
         }
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.closeAtExit();
             terminal.out()
-                    .println("A practice cluster of three nodes runs in this process, on 127.0.0.1. Each has faults.");
-            terminal.out().println("This is a real scan over SSH; the nodes' answers follow those of genuine ones.");
+                    .println("Started a simulated three-node cluster on 127.0.0.1. Each node has deliberate problems.");
+            terminal.out()
+                    .println("This is a real scan over SSH; the nodes' output is modeled on real Proxmox VE nodes.");
             terminal.out().println();
             List<String> where = List.of(
                     "-i",
@@ -84,7 +82,7 @@ final class DemoCommand implements Callable<Integer> {
             List<String> words = new ArrayList<>(where);
             words.add(0, "scan");
             String again = program + " " + String.join(" ", words);
-            // Practice nodes are no part of anybody's history.
+            // Keep simulated nodes out of the user's history.
             words.addAll(List.of("--store", "none", "--called-as", keep ? again + " -u ops -b" : ""));
             if (verbose) {
                 words.add("-v");
@@ -94,46 +92,44 @@ final class DemoCommand implements Callable<Integer> {
             }
             int code = Main.run(environment, words.toArray(String[]::new));
             terminal.out().println();
-            // On a busy machine a node may answer too late for a check: it stays worth trying.
+            // On a busy machine a check may time out, but the nodes are still usable.
             if (code > 1 && !(keep && code == 3)) {
                 return code;
             }
             if (keep) {
-                terminal.out().println("The nodes stay up until Ctrl-C. Try in another terminal:");
+                terminal.out().println("The nodes keep running until you press Ctrl-C. Try these in another terminal:");
                 terminal.out().println("  %s -v".formatted(again));
-                // Root would shut itself out: as root the plan says so.
+                // Log in as ops: as root, the plan would refuse the changes that lock root out.
                 String fix = "%s fix %s -u ops -b".formatted(program, String.join(" ", where));
-                terminal.out().println("  %s --check --diff     # what would be changed".formatted(fix));
-                terminal.out().println("  %s                    # change it, after a question".formatted(fix));
+                terminal.out().println("  %s --check --diff     # preview the changes".formatted(fix));
+                terminal.out().println("  %s                    # apply them after confirmation".formatted(fix));
                 terminal.out()
-                        .println("  %s quorum %s --without pve2    # may that node go now?"
+                        .println("  %s quorum %s --without pve2    # is it safe to take pve2 down?"
                                 .formatted(program, String.join(" ", where)));
                 terminal.out()
-                        .println("  %s access matrix %s    # who may do what, and through which entry"
+                        .println("  %s access matrix %s    # effective permissions and their ACL entries"
                                 .formatted(program, String.join(" ", where)));
                 terminal.out()
-                        .println("  %s token list %s    # whose tokens, what for, how old"
+                        .println("  %s token list %s    # API tokens with owner, purpose and age"
                                 .formatted(program, String.join(" ", where)));
                 terminal.out()
-                        .println("  %s inventory discover pve1 -F %s    # find the cluster through one node"
+                        .println("  %s inventory discover pve1 -F %s    # discover the cluster from one node"
                                 .formatted(program, cluster.sshConfig()));
-                terminal.out().println("  %s --since last    # twice: what is different now?".formatted(again));
-                terminal.out().println("  %s report show last --format html -o practice.html".formatted(program));
+                terminal.out().println("  %s --since last    # run twice to see what changed".formatted(again));
+                terminal.out().println("  %s report show last --format html -o demo.html".formatted(program));
                 terminal.out()
-                        .println("  %s history                    # the runs; what they changed, and back again:"
-                                .formatted(program));
+                        .println("  %s history                    # list the runs; to undo one:".formatted(program));
                 terminal.out().println("  %s undo RUN -F %s".formatted(program, cluster.sshConfig()));
                 terminal.out().flush();
                 Thread.currentThread().join();
             }
             terminal.out()
-                    .println("Next, fix them: %s demo --keep keeps the nodes up and says how.".formatted(program));
-            terminal.out()
-                    .println("Now your own nodes, root by key as ssh would log in; nothing is changed or installed:");
+                    .println("To try fixing these problems, keep the nodes running: %s demo --keep".formatted(program));
+            terminal.out().println("To scan your own nodes (uses your SSH key; nothing is changed or installed):");
             terminal.out().println("  %s scan -i root@pve1.example.com,".formatted(program));
             terminal.out()
                     .println(
-                            "  %s inventory discover root@pve1.example.com -o lab.yml     # its whole cluster, to be scanned"
+                            "  %s inventory discover root@pve1.example.com -o lab.yml     # inventory for the entire cluster"
                                     .formatted(program));
             return 0;
         }

@@ -5,49 +5,48 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What fingers type that know ssh, Ansible or Terraform, and what it is called here. */
+/** Maps options and commands familiar from ssh, Ansible and Terraform to their holdfast equivalents. */
 final class Elsewhere {
 
-    private static final String VAULT =
-            "--vault-password-file FILE names a file with it, or a program that asks for it";
+    private static final String VAULT = "use --vault-password-file with a file or a program that prints the password";
     private static final String SSH_ARGUMENTS =
-            "ssh's own options stand in ~/.ssh/config, or in the inventory's ansible_ssh_common_args";
+            "set SSH options in ~/.ssh/config, or with ansible_ssh_common_args in the inventory";
 
     private static final Map<String, String> OPTIONS = Map.ofEntries(
             Map.entry(
                     "-J",
-                    "a jump host stands in ~/.ssh/config as ProxyJump; for Ansible's -J there is --vault-password-file"),
+                    "for a jump host, set ProxyJump in ~/.ssh/config; for Ansible's -J, use --vault-password-file"),
             Map.entry("--ask-vault-pass", VAULT),
             Map.entry("--ask-vault-password", VAULT),
             Map.entry("--vault-id", VAULT),
             Map.entry("-o", SSH_ARGUMENTS),
             Map.entry("--ssh-common-args", SSH_ARGUMENTS),
             Map.entry("--ssh-extra-args", SSH_ARGUMENTS),
-            Map.entry("-c", "ansible_connection in the inventory says how a node is reached"),
-            Map.entry("--connection", "ansible_connection in the inventory says how a node is reached"),
-            Map.entry("--become-user", "-b becomes root, whom all checks need"),
-            Map.entry("--become-method", "-b uses sudo"),
-            Map.entry("-m", "there are no modules here; 'holdfast checks' lists what is asked"),
-            Map.entry("-a", "there are no modules here; 'holdfast checks' lists what is asked"),
-            Map.entry("--list", "'holdfast inventory list --list' prints JSON as Ansible wants it"),
-            Map.entry("--list-hosts", "'holdfast inventory list' takes the same -i and -l"),
-            Map.entry("--list-tags", "'holdfast checks' lists the checks, and an unknown -t the tags"),
-            Map.entry("--list-tasks", "'holdfast checks' lists the checks"),
-            Map.entry("--syntax-check", "'holdfast inventory list --strict' reads all and contacts nothing"),
-            Map.entry("--dry-run", "'holdfast fix --check' shows the plan and changes nothing"),
-            Map.entry("-auto-approve", "--yes does not ask"),
-            Map.entry("--auto-approve", "--yes does not ask"),
-            Map.entry("--force-yes", "--yes does not ask"),
-            Map.entry("-target", "-l limits it to some nodes, --checks to some checks"),
-            Map.entry("--target", "-l limits it to some nodes, --checks to some checks"),
-            Map.entry("--host", "-l limits it to some nodes, and -i pve1, names one without an inventory"),
-            Map.entry("--hosts", "-l limits it to some nodes, and -i pve1, names one without an inventory"),
-            Map.entry("--node", "-l limits it to some nodes"),
-            Map.entry("--nodes", "-l limits it to some nodes"),
-            Map.entry("--json", "here it is --format json"),
-            Map.entry("--html", "here it is --report html=FILE"),
-            Map.entry("--output", "here it is --report FORMAT=FILE, such as html=fleet.html"),
-            Map.entry("--debug", "-v shows the evidence"));
+            Map.entry("-c", "set the connection type with ansible_connection in the inventory"),
+            Map.entry("--connection", "set the connection type with ansible_connection in the inventory"),
+            Map.entry("--become-user", "use -b, which always becomes root because the checks require it"),
+            Map.entry("--become-method", "use -b, which always runs sudo"),
+            Map.entry("-m", "holdfast has no modules; run 'holdfast checks' to list the checks"),
+            Map.entry("-a", "holdfast has no modules; run 'holdfast checks' to list the checks"),
+            Map.entry("--list", "run 'holdfast inventory list --list' for Ansible-compatible JSON"),
+            Map.entry("--list-hosts", "run 'holdfast inventory list' with the same -i and -l"),
+            Map.entry("--list-tags", "run 'holdfast checks' to list the checks; -t with an unknown tag lists the tags"),
+            Map.entry("--list-tasks", "run 'holdfast checks' to list the checks"),
+            Map.entry("--syntax-check", "run 'holdfast inventory list --strict' to validate without connecting"),
+            Map.entry("--dry-run", "run 'holdfast fix --check' to show the plan without changing anything"),
+            Map.entry("-auto-approve", "use --yes to skip the confirmation prompt"),
+            Map.entry("--auto-approve", "use --yes to skip the confirmation prompt"),
+            Map.entry("--force-yes", "use --yes to skip the confirmation prompt"),
+            Map.entry("-target", "use -l to select nodes, or --checks to select checks"),
+            Map.entry("--target", "use -l to select nodes, or --checks to select checks"),
+            Map.entry("--host", "use -l to select hosts, or '-i pve1,' to name one without an inventory"),
+            Map.entry("--hosts", "use -l to select hosts, or '-i pve1,' to name one without an inventory"),
+            Map.entry("--node", "use -l to select nodes"),
+            Map.entry("--nodes", "use -l to select nodes"),
+            Map.entry("--json", "use --format json"),
+            Map.entry("--html", "use --report html=FILE"),
+            Map.entry("--output", "use --report FORMAT=FILE, for example html=fleet.html"),
+            Map.entry("--debug", "use -v to show the evidence"));
 
     private static final Map<String, String> VERBS = Map.ofEntries(
             Map.entry("plan", "fix --check --diff"),
@@ -80,10 +79,10 @@ final class Elsewhere {
     private Elsewhere() {}
 
     /**
-     * What there is in the place of an option.
+     * A suggested replacement for an unknown option.
      *
-     * @param words a sentence
-     * @param option the option that it names; empty where it leads somewhere else
+     * @param words the hint to show
+     * @param option the suggested option; empty if the hint suggests something else
      */
     record Here(String words, Optional<String> option) {}
 
@@ -94,9 +93,9 @@ final class Elsewhere {
         });
     }
 
-    private static final Pattern NAMED = Pattern.compile("(?:here it is )?(--?[a-z][a-z-]*)");
+    private static final Pattern NAMED = Pattern.compile("(?:use )?(--?[a-z][a-z-]*)");
 
-    /** The verb that does what another program calls so. */
+    /** Returns the holdfast command that corresponds to another tool's command. */
     static Optional<String> verb(String name) {
         return Optional.ofNullable(VERBS.get(name));
     }

@@ -1,15 +1,15 @@
 package holdfast.cli;
 
 /**
- * Keeps the process about as small as what it holds. The serial collector lets the heap grow to its limit before it looks at what is
- * old, and each connection that waits a second for its node is old; it has no option for a soft limit.
+ * Keeps the heap close to the size of the live data. The serial collector has no soft limit and lets the heap grow to
+ * its maximum before it collects the old generation, where every connection that waits a second for its node ends up.
  */
 final class HeapTrimmer {
 
-    /** A small scan never gets there. */
+    /** Small scans never reach this threshold. */
     private static final long LEAST = 56L << 20;
 
-    /** The young generation, and enough garbage for a collection to be worth its time. */
+    /** Room for the young generation, plus enough garbage to make a collection worthwhile. */
     private static final long SLACK = 28L << 20;
 
     private static final long PAUSE_MILLIS = 200;
@@ -28,7 +28,7 @@ final class HeapTrimmer {
                 if (used() > limit) {
                     System.gc();
                     long live = used();
-                    // A collection takes as long as there is something alive.
+                    // The cost of a collection grows with the live data.
                     limit = Math.max(LEAST, live + live / 8 + SLACK);
                 }
             }

@@ -13,37 +13,40 @@ import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** How help is laid out: options by what they are about, prose as wide as the terminal, examples as they can be copied. */
+/**
+ * Formats help: options are grouped by topic, prose is wrapped to the terminal, and examples stay on one line for
+ * copying.
+ */
 final class HelpPages {
 
-    /** With fewer options nobody needs headings to find one. */
+    /** Commands with fewer options get no headings. */
     private static final int MANY = 14;
 
     private static final String COMMENT = "    # ";
 
-    /** What options are about, by the group of options that declares them; the verb's own come first. */
+    /** Headings by the mixin class that declares the options. A command's own options come first. */
     private static final Map<String, String> HEADINGS = Map.ofEntries(
-            Map.entry("InventoryOptions", "Which nodes, and what is right for them"),
-            Map.entry("AnsibleOptions", "Beside Ansible"),
-            Map.entry("CheckSelection", "Which checks"),
-            Map.entry("SshOptionGroup", "How to log in"),
-            Map.entry("FixOptions", "How carefully"),
-            Map.entry("TemplatesOption", "How carefully"),
-            Map.entry("NotifyOptions", "Who is told"),
-            Map.entry("StoreOptions", "The history"),
-            Map.entry("SinceOptions", "The history"),
-            Map.entry("ShardOptions", "Several machines"),
-            Map.entry("RunOptions", "What comes out"),
-            Map.entry("HeadingOptions", "What comes out"),
-            Map.entry("ResultOptions", "What comes out"),
-            Map.entry("FormatOption", "What comes out"),
-            Map.entry("ScreenOptions", "What comes out"),
-            Map.entry("ColourOption", "What comes out"),
-            Map.entry("ForksOption", "What comes out"));
+            Map.entry("InventoryOptions", "Inventory and policy"),
+            Map.entry("AnsibleOptions", "Ansible compatibility"),
+            Map.entry("CheckSelection", "Check selection"),
+            Map.entry("SshOptionGroup", "Connection"),
+            Map.entry("FixOptions", "Rollout"),
+            Map.entry("TemplatesOption", "Rollout"),
+            Map.entry("NotifyOptions", "Notifications"),
+            Map.entry("StoreOptions", "History"),
+            Map.entry("SinceOptions", "History"),
+            Map.entry("ShardOptions", "Sharding"),
+            Map.entry("RunOptions", "Output"),
+            Map.entry("HeadingOptions", "Output"),
+            Map.entry("ResultOptions", "Output"),
+            Map.entry("FormatOption", "Output"),
+            Map.entry("ScreenOptions", "Output"),
+            Map.entry("ColourOption", "Output"),
+            Map.entry("ForksOption", "Output"));
 
     private HelpPages() {}
 
-    /** Lays out the help of a verb and of those below it. */
+    /** Formats the help of a command and its subcommands. */
     static void layOut(CommandLine line) {
         Map<String, IHelpSectionRenderer> sections = new LinkedHashMap<>(line.getHelpSectionMap());
         sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, HelpPages::options);
@@ -52,13 +55,13 @@ final class HelpPages {
         abbreviate(line);
     }
 
-    /** Thirty options in the first lines tell nobody how to call it. */
+    /** A synopsis with thirty options is unreadable. */
     private static void abbreviate(CommandLine line) {
         line.getCommandSpec().usageMessage().abbreviateSynopsis(true);
         line.getSubcommands().values().forEach(HelpPages::abbreviate);
     }
 
-    /** What one option's help says. */
+    /** Returns the help entry for one option. */
     static String entry(CommandLine line, OptionSpec option) {
         return line.getHelp().optionListExcludingGroups(List.of(option));
     }
@@ -101,7 +104,7 @@ final class HelpPages {
         for (String line : lines) {
             int comment = line.indexOf(COMMENT);
             if (comment > 0) {
-                // Below each other, as far as they fit.
+                // Align the comments where they fit.
                 String aligned = Text.pad(line.substring(0, comment), commands) + line.substring(comment + 1);
                 text.append(aligned.length() <= width ? aligned : line).append('\n');
             } else if (line.startsWith(" ")) {

@@ -33,22 +33,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** From one member of a cluster to an inventory, a policy and a first run to compare with. */
+/** Creates an inventory, a policy and an approved baseline run, starting from one cluster member. */
 @Command(
         name = "init",
-        description = "Sets up a fleet: finds a cluster, writes inventory and policy, and makes the first baseline.",
+        description = "Set up a fleet: discover a cluster, write an inventory and a policy, and record a baseline.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:all three are there (whatever the first run found)",
-            "2:a mistake in the command line",
-            "3:the cluster could not be read, or the first run could not tell everything"
+            "0:inventory, policy and baseline created (regardless of findings)",
+            "2:usage error",
+            "3:the cluster could not be read, or the first scan has unknown results"
         },
         footer = {
             "",
-            "On a terminal it asks for what the command line leaves open. Nothing is changed on a node.",
+            "In a terminal, init prompts for any missing values. It changes nothing on the nodes.",
             "",
             "Examples:",
             "  holdfast init",
@@ -60,18 +60,21 @@ final class InitCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "[USER@]HOST[:PORT]",
-            description = "a member of the cluster: its name or address, or an alias of the ssh configuration")
+            description = "Any cluster member: host name, address or SSH config alias")
     @Nullable
     private String member;
 
     @Option(
             names = {"-d", "--directory"},
             paramLabel = "DIR",
-            description = "where the files go; made if it is not there (default: the current directory)")
+            description = "Output directory, created if missing (default: current directory)")
     @Nullable
     private Path directory;
 
-    @Option(names = "--profile", paramLabel = "NAME", description = "baseline or enhanced (default: baseline)")
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            description = "Policy profile: baseline or enhanced (default: baseline)")
     @Nullable
     private String profile;
 
@@ -79,32 +82,32 @@ final class InitCommand implements Callable<Integer> {
             names = "--admin-network",
             paramLabel = "CIDR",
             split = ",",
-            description = "a network that the nodes are administered from (repeatable)")
+            description = "Network from which the nodes are administered (repeatable)")
     private List<String> networks = new ArrayList<>();
 
     @Option(
             names = "--break-glass",
             paramLabel = "USER",
             split = ",",
-            description = "a user that must always be able to log in by key and become root (repeatable)")
+            description = "User that must always be able to log in with an SSH key and become root (repeatable)")
     private List<String> breakGlass = new ArrayList<>();
 
     @Option(
             names = "--known-hosts",
             paramLabel = "FILE",
-            description = "add the verified host keys to FILE (default: ~/.ssh/known_hosts)")
+            description = "Add the verified host keys to FILE (default: ~/.ssh/known_hosts)")
     @Nullable
     private Path knownHosts;
 
-    @Option(names = "--why", paramLabel = "TEXT", description = "why the first run is approved as the baseline")
-    private String why = "the first baseline, made by holdfast init";
+    @Option(names = "--why", paramLabel = "TEXT", description = "Reason for approving the first run as the baseline")
+    private String why = "initial baseline, created by holdfast init";
 
     @Option(
             names = {"-y", "--yes"},
-            description = "ask nothing")
+            description = "Do not prompt")
     private boolean yes;
 
-    @Option(names = "--force", description = "replace files that exist")
+    @Option(names = "--force", description = "Overwrite existing files")
     private boolean force;
 
     @Mixin
@@ -129,31 +132,30 @@ final class InitCommand implements Callable<Integer> {
         ssh.validate();
         String asked = answer(
                 member,
-                "A member of the cluster, as ssh would reach it ([USER@]HOST): ",
+                "SSH address of any cluster member ([USER@]HOST): ",
                 "",
-                "name a member of the cluster, such as root@pve1.example.com");
+                "specify a cluster member, for example root@pve1.example.com");
         if (asked.isEmpty()) {
-            throw new UsageError("name a member of the cluster, such as: holdfast init root@pve1.example.com");
+            throw new UsageError("specify a cluster member, for example: holdfast init root@pve1.example.com");
         }
-        Path where = Path.of(
-                answer(directory == null ? null : directory.toString(), "A directory for its files [.]: ", ".", ""));
-        String chosen = answer(profile, "The profile, baseline or enhanced [baseline]: ", "baseline", "");
+        Path where =
+                Path.of(answer(directory == null ? null : directory.toString(), "Output directory [.]: ", ".", ""));
+        String chosen = answer(profile, "Policy profile, baseline or enhanced [baseline]: ", "baseline", "");
         if (!chosen.equals("baseline") && !chosen.equals("enhanced")) {
-            throw new UsageError("--profile takes baseline or enhanced, not '%s'".formatted(chosen));
+            throw new UsageError("--profile must be baseline or enhanced, not '%s'".formatted(chosen));
         }
-        List<String> admin =
-                words(networks, "Networks that you administer from, such as 203.0.113.0/24 (none: leave empty): ");
+        List<String> admin = words(networks, "Admin networks, such as 203.0.113.0/24 (leave empty for none): ");
         admin.stream()
                 .filter(network -> !network.contains("/") || Cidr.parse(network).isEmpty())
                 .forEach(network -> {
                     throw new UsageError(
-                            "--admin-network: '%s' is not a network such as 203.0.113.0/24 (one address: 203.0.113.7/32)"
+                            "--admin-network: '%s' is not a valid network; use CIDR notation, such as 203.0.113.0/24 or 203.0.113.7/32"
                                     .formatted(network));
                 });
         List<String> rescuers =
-                words(breakGlass, "Users that must always get in by key and become root (none: leave empty): ");
+                words(breakGlass, "Break-glass users, with SSH key login and root access (leave empty for none): ");
         rescuers.stream().filter(user -> !Names.isLinuxUser(user)).forEach(user -> {
-            throw new UsageError("--break-glass: '%s' is not a user name".formatted(user));
+            throw new UsageError("--break-glass: '%s' is not a valid user name".formatted(user));
         });
         directory(where);
         Made files = new Made(where);
@@ -169,7 +171,7 @@ final class InitCommand implements Callable<Integer> {
         return baseline(files, found);
     }
 
-    /** The files that this makes. */
+    /** The files that init creates. */
     private record Made(Path directory) {
         Path inventory() {
             return directory.resolve("fleet.yml").normalize();
@@ -180,7 +182,7 @@ final class InitCommand implements Callable<Integer> {
         }
     }
 
-    // ------------------------------------------------------------------ questions
+    // ------------------------------------------------------------------ prompts
 
     private String answer(@Nullable String given, String question, String otherwise, String missing) {
         if (given != null) {
@@ -192,16 +194,16 @@ final class InitCommand implements Callable<Integer> {
             }
             return otherwise;
         }
-        String answer = terminal.line(question);
-        return answer.isEmpty() ? otherwise : answer;
+        String input = terminal.line(question);
+        return input.isEmpty() ? otherwise : input;
     }
 
     private List<String> words(List<String> given, String question) {
         if (!given.isEmpty()) {
             return given;
         }
-        String answer = answer(null, question, "", "");
-        return answer.isEmpty() ? List.of() : List.of(answer.split("[\\s,]+"));
+        String input = answer(null, question, "", "");
+        return input.isEmpty() ? List.of() : List.of(input.split("[\\s,]+"));
     }
 
     private static void directory(Path where) throws IOException {
@@ -214,7 +216,7 @@ final class InitCommand implements Callable<Integer> {
         }
     }
 
-    // ------------------------------------------------------------------ the three files
+    // ------------------------------------------------------------------ inventory, policy and baseline
 
     private int discover(String asked, Made files) {
         List<String> words = new ArrayList<>(List.of(
@@ -240,17 +242,16 @@ final class InitCommand implements Callable<Integer> {
         Path file = Path.of(System.getProperty("user.home", ""), ".ssh", "known_hosts");
         Path parent = file.getParent();
         if (parent == null || !Files.isDirectory(parent)) {
-            throw new UsageError(
-                    "there is no directory %s for the host keys: make it, or name a file with --known-hosts"
-                            .formatted(parent));
+            throw new UsageError("cannot save host keys: directory %s does not exist; create it or use --known-hosts"
+                    .formatted(parent));
         }
         return file;
     }
 
-    /** Comments say what a person would change next; the keys are those of docs/policy.md. */
+    /** Returns the initial policy, with comments on what to edit next. The keys are documented in docs/policy.md. */
     static String policy(String profile, List<String> networks, List<String> breakGlass) {
         StringBuilder text = new StringBuilder("""
-                # What is right for this fleet. Every key: docs/policy.md; only what differs from the profile stands here.
+                # Policy for this fleet. List only what differs from the profile; see docs/policy.md for all keys.
                 profile: %s
                 """.formatted(profile));
         Map<String, String> parts = new LinkedHashMap<>();
@@ -266,11 +267,11 @@ final class InitCommand implements Callable<Integer> {
                 (key, value) -> text.append('\n').append(key).append(value).append('\n'));
         return text.append("""
 
-                # What fails and is accepted until a day. All five keys are required; an expired waiver fails loudly.
+                # A waiver accepts a failure until a given date. All five keys are required; an expired waiver is reported as a failure.
                 # waivers:
                 #   - check: certificate.served
                 #     nodes: [pve3]
-                #     reason: The wildcard certificate comes in January
+                #     reason: The wildcard certificate arrives in January
                 #     owner: ops@example.com
                 #     expires: 2027-01-31
                 """).toString();
@@ -288,7 +289,7 @@ final class InitCommand implements Callable<Integer> {
                 RunOptions.program() + " " + scan.stream().map(Shell::word).collect(Collectors.joining(" "));
         scan.addAll(store.words());
         List<String> first = new ArrayList<>(scan);
-        // Its next step is not this one's.
+        // Suppress the scan's next-step hint; init prints its own.
         first.addAll(List.of("--called-as", ""));
         int scanned = run(first);
         if (scanned == 2 || scanned > 3) {
@@ -297,10 +298,10 @@ final class InitCommand implements Callable<Integer> {
         say("");
         List<String> unread = unread();
         if (!unread.isEmpty()) {
-            say("not approved: %s could not be read, and a baseline says what every node is like"
+            say("baseline not approved: %s could not be read, and a baseline must cover every node"
                     .formatted(String.join(", ", unread)));
             say(
-                    "next: see why above (host keys are looked up where your ssh configuration says, see UserKnownHostsFile); then");
+                    "next: resolve the errors above (host keys are read from UserKnownHostsFile in your SSH configuration), then run:");
             say("  %s".formatted(again));
             say("  %s approve last --why '…'".formatted(RunOptions.program()));
             return 3;
@@ -312,7 +313,7 @@ final class InitCommand implements Callable<Integer> {
             return approved;
         }
         say("");
-        say("next, what would be changed; what differs from this baseline; and a timer that looks every day:");
+        say("next: preview the fixes, compare against this baseline, or schedule a daily scan:");
         String rest = again.substring((RunOptions.program() + " scan").length());
         say("  %s fix%s --check --diff".formatted(RunOptions.program(), rest));
         say("  %s scan%s --since approved --fail-on-drift".formatted(RunOptions.program(), rest));
@@ -320,7 +321,7 @@ final class InitCommand implements Callable<Integer> {
         return scanned == 3 || found == 3 ? 3 : 0;
     }
 
-    /** Nodes of the scan that was just stored that could not be read. */
+    /** Returns the nodes that the latest stored scan could not read. */
     private List<String> unread() {
         try (Archive archive = Archive.existing(store, new Notices(environment, false))) {
             return archive.runs().run(RunLookup.LAST).nodes().stream()
@@ -330,7 +331,7 @@ final class InitCommand implements Callable<Integer> {
         }
     }
 
-    /** What the inventory does not say: it has the user and whether to become root. */
+    /** Returns the SSH options without the user and {@code -b}, which are already in the inventory. */
     private List<String> onlyHow() {
         List<String> words = new ArrayList<>(ssh.words());
         int user = words.indexOf("-u");

@@ -43,10 +43,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** The program: finds the verb, turns mistakes into messages, and decides the exit code. */
+/** The entry point: dispatches to a command, turns errors into messages and sets the exit code. */
 @Command(
         name = "holdfast",
-        description = "Checks the nodes of a Proxmox VE fleet over SSH, without installing anything on them.",
+        description = "Check and fix Proxmox VE nodes over SSH, without installing an agent.",
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
@@ -74,27 +74,27 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Start here:",
-            "  holdfast demo    # practice nodes, and a scan of them",
-            "  holdfast scan -i root@pve1.example.com,    # one node of yours",
-            "  holdfast inventory discover --help    # an inventory of its whole cluster"
+            "Getting started:",
+            "  holdfast demo    # scan simulated nodes",
+            "  holdfast scan -i root@pve1.example.com,    # scan one of your nodes",
+            "  holdfast inventory discover --help    # build a cluster inventory"
         })
 public final class Main implements Runnable {
 
-    /** Of the list of verbs, on any terminal: the launcher shows it without this program. */
+    /** The fixed width of the top-level help, which the launcher prints from its cache without starting Java. */
     static final int HELP_WIDTH = 80;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    /** Starts the program and ends the process with its exit code. */
+    /** Runs the program and exits with its exit code. */
     public static void main(String[] args) {
         Environment environment = Environment.ofProcess();
         Terminal terminal = environment.terminal();
         int code;
         if (args.length == 1 && (args[0].equals("--version") || args[0].equals("-V"))) {
-            // Answered before picocli is loaded: half of its start-up time.
+            // Handled before picocli is loaded, which halves the startup time.
             terminal.out().println(Version.line());
             code = 0;
         } else {
@@ -106,7 +106,7 @@ public final class Main implements Runnable {
         System.exit(code);
     }
 
-    /** Also the end of memory is no finding: a pipeline must not take it for one. */
+    /** Maps running out of memory to its own exit code, so that a pipeline does not treat it as a finding. */
     private static int bounded(Environment environment, String... args) {
         try {
             return run(environment, args);
@@ -115,7 +115,7 @@ public final class Main implements Runnable {
                     .terminal()
                     .err()
                     .println(
-                            "holdfast: there is not enough memory for this; try JSON or CSV, fewer nodes with --limit or --shard, or -Xmx1g in _JAVA_OPTIONS");
+                            "holdfast: out of memory; try JSON or CSV output, select fewer nodes with --limit or --shard, or set -Xmx1g in _JAVA_OPTIONS");
             return ExitCode.BUG;
         }
     }
@@ -123,7 +123,7 @@ public final class Main implements Runnable {
     /** Runs one command line and returns its exit code. */
     public static int run(Environment environment, String... args) {
         if (args.length > 0 && args[0].equals("help")) {
-            // As git, ansible-galaxy and terraform have it.
+            // Accept "help COMMAND", like git, ansible-galaxy and terraform.
             return run(
                     environment,
                     Stream.concat(Arrays.stream(args).skip(1), Stream.of("--help"))
@@ -146,7 +146,10 @@ public final class Main implements Runnable {
         return line.execute(args);
     }
 
-    /** All of the line was read, whatever is wrong in it: who asks for help gets it, and whoever waits for news is told. */
+    /**
+     * Executes a parsed command line, which may contain errors. A help request takes precedence over errors; otherwise
+     * they are also sent to the notification channels.
+     */
     private static int execute(ParseResult parsed) {
         for (ParseResult verb = parsed; verb != null; verb = verb.subcommand()) {
             if (verb.isUsageHelpRequested()) {
@@ -174,9 +177,10 @@ public final class Main implements Runnable {
         }
     }
 
-    /** The program as this command line needs it. */
+    /** Builds only as much of the picocli model as this command line needs. */
     static CommandLine line(Environment environment, String... args) {
-        Command all = Objects.requireNonNull(Main.class.getAnnotation(Command.class), "it stands above");
+        Command all =
+                Objects.requireNonNull(Main.class.getAnnotation(Command.class), "Main is annotated with @Command");
         return Commands.one(environment, List.of(all.subcommands()), args)
                 .orElseGet(() -> Commands.literal(new CommandLine(new Main(), Commands.factory(environment))));
     }
@@ -185,7 +189,7 @@ public final class Main implements Runnable {
     public void run() {
         HelpPages.layOut(spec.commandLine());
         spec.commandLine().usage(spec.commandLine().getErr());
-        throw new ParameterException(spec.commandLine(), "a command is missing");
+        throw new ParameterException(spec.commandLine(), "missing command");
     }
 
     private static int misused(ParameterException problem, String[] args) {
@@ -202,8 +206,8 @@ public final class Main implements Runnable {
         PrintStream err = terminal.err();
         if (problem instanceof ProblemsException problems) {
             problems.problems().forEach(one -> err.println(Clean.line(one.toString(), 1000)));
-            err.println("holdfast: %s; nothing was contacted"
-                    .formatted(Plural.count(problems.problems().size(), "mistake")));
+            err.println("holdfast: %s; no node was contacted"
+                    .formatted(Plural.count(problems.problems().size(), "error")));
             return ExitCode.USAGE;
         }
         if (problem instanceof UsageError usage) {
@@ -214,22 +218,22 @@ public final class Main implements Runnable {
             err.println("holdfast: interrupted");
             return 130;
         }
-        err.println("holdfast: this is a bug: " + Clean.line(problem.toString(), 300));
+        err.println("holdfast: internal error: " + Clean.line(problem.toString(), 300));
         log(problem).forEach(err::println);
         return ExitCode.BUG;
     }
 
-    /** The stack trace goes to a file: a person who met a bug needs it, and nobody else. */
+    /** Writes the stack trace to a file for a bug report and returns the lines to show. */
     private static List<String> log(Exception problem) {
         StringWriter trace = new StringWriter();
         problem.printStackTrace(new PrintWriter(trace, true));
         try {
             Path file = Files.createTempFile("holdfast-bug-", ".log");
             Files.writeString(file, Instant.now() + " " + Version.line() + "\n" + trace);
-            return List.of("holdfast: please report it with the stack trace in " + file);
+            return List.of("holdfast: please report this bug and attach the stack trace in " + file);
         } catch (IOException e) {
             return Stream.concat(
-                            Stream.of("holdfast: please report it with this:"),
+                            Stream.of("holdfast: please report this bug with the following stack trace:"),
                             trace.toString().lines())
                     .toList();
         }

@@ -17,12 +17,16 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Writes a manual page for each verb, from what its help says (man(7)). */
+/** Generates a man page (man(7)) for each command from its help. */
 public final class Manual {
 
     private Manual() {}
 
-    /** @param args the directory for the pages */
+    /**
+     * Writes the pages.
+     *
+     * @param args the output directory
+     */
     public static void main(String[] args) throws IOException {
         Path directory = Path.of(args[0]);
         for (Map.Entry<String, String> page : pages().entrySet()) {
@@ -30,7 +34,7 @@ public final class Manual {
         }
     }
 
-    /** The pages by their names. */
+    /** Returns the pages by name. */
     static Map<String, String> pages() {
         Map<String, String> pages = new LinkedHashMap<>();
         collect(Main.line(Environment.ofProcess()), pages);
@@ -120,14 +124,14 @@ public final class Manual {
                         + "\n";
     }
 
-    /** The date of the sources, so that the same sources give the same page. */
+    /** Returns the source date, for reproducible builds. */
     private static LocalDate date() {
         String seconds = System.getenv().getOrDefault("SOURCE_DATE_EPOCH", "");
         return LocalDate.ofInstant(
                 seconds.isEmpty() ? Instant.now() : Instant.ofEpochSecond(Long.parseLong(seconds)), ZoneOffset.UTC);
     }
 
-    /** As groff shows it letter by letter: without this a hyphen is typeset, and a leading dot is a command. */
+    /** Escapes text for groff, which would otherwise typeset hyphens and treat a leading dot as a request. */
     static String text(String text) {
         String escaped = text.replace("\\", "\\e")
                 .replace("-", "\\-")

@@ -12,9 +12,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * What is wrong in a command line, and what would be right.
+ * A command-line error, with a suggestion where possible.
  *
- * @param option the one that it is about, or that was probably meant; its help says the rest
+ * @param option the option that is affected or was probably meant, whose help is shown as well
  */
 record Mistake(String message, Optional<OptionSpec> option) {
 
@@ -35,9 +35,9 @@ record Mistake(String message, Optional<OptionSpec> option) {
 
     private static Mistake unknown(CommandLine line, String word) {
         String name = word.replaceFirst("=.*", "");
-        String message = "Unknown option: '%s'".formatted(name);
+        String message = "unknown option '%s'".formatted(name);
         Optional<Elsewhere.Here> here = Elsewhere.option(name);
-        // Not every verb has what would be right elsewhere.
+        // Not every command has the suggested option.
         Optional<OptionSpec> right = here.flatMap(Elsewhere.Here::option)
                 .map(option -> line.getCommandSpec().findOption(option));
         if (here.isPresent() && (here.get().option().isEmpty() || right.isPresent())) {
@@ -62,15 +62,15 @@ record Mistake(String message, Optional<OptionSpec> option) {
 
     private static Mistake superfluous(CommandLine line, String word) {
         if (line.getSubcommands().isEmpty()) {
-            return new Mistake("'%s' is one word too many".formatted(word), Optional.empty());
+            return new Mistake("unexpected argument '%s'".formatted(word), Optional.empty());
         }
         String program = line.getCommandSpec().qualifiedName();
         Optional<String> here = line.getParent() == null ? Elsewhere.verb(word) : Optional.empty();
         return new Mistake(
                 here.or(() -> Problems.didYouMean(word, line.getSubcommands().keySet()))
-                        .map(verb ->
-                                "there is no '%s %s'; did you mean '%s %s'?".formatted(program, word, program, verb))
-                        .orElse("there is no '%s %s'".formatted(program, word)),
+                        .map(verb -> "unknown command '%s %s'; did you mean '%s %s'?"
+                                .formatted(program, word, program, verb))
+                        .orElse("unknown command '%s %s'".formatted(program, word)),
                 Optional.empty());
     }
 }

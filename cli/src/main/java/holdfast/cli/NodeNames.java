@@ -15,14 +15,18 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The names that an inventory knows, for somebody who is still typing: no program is run for them. */
+/** Lists an inventory's host and group names for shell completion, without running any external program. */
 @Command
 final class NodeNames {
 
     @Mixin
     private InventoryOptions inventory;
 
-    /** @param sources as they were typed; none for the inventory of the settings */
+    /**
+     * Returns the names with their descriptions.
+     *
+     * @param sources the inventory sources as typed; empty for the configured inventory
+     */
     static Map<String, String> of(Environment environment, List<String> sources) {
         Map<String, String> names = new LinkedHashMap<>();
         try {
@@ -32,9 +36,9 @@ final class NodeNames {
             new CommandLine(asked, Commands.factory(environment)).parseArgs(words.toArray(String[]::new));
             Inventory loaded = asked.inventory.load();
             loaded.hosts().forEach(host -> names.put(host.name(), "in " + String.join(", ", groups(host))));
-            loaded.groups().forEach((name, group) -> names.putIfAbsent(name, "a group"));
+            loaded.groups().forEach((name, group) -> names.putIfAbsent(name, "group"));
         } catch (UsageError | ProblemsException | CommandLine.ParameterException e) {
-            // The command itself will say what is wrong with it.
+            // The command reports the error when it is run.
             return names;
         }
         return names;

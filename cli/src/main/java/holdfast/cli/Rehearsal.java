@@ -8,21 +8,25 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A silent run of what people start, so that the launcher's cache learns the classes that it needs (docs/adr/0003): scans
- * and a question about the quorum, with both outputs. Each class in the cache costs every start a little: what is not run
- * here is not in it.
+ * A training run of the common commands, with output discarded, that records the classes for the launcher's cache
+ * (docs/adr/0003). It covers scans in both output formats and a quorum query. Other commands are left out because every
+ * cached class slows startup slightly.
  */
 public final class Rehearsal {
 
     private Rehearsal() {}
 
-    /** @param args the practice nodes' inventory, their ssh configuration, and a file for the history */
+    /**
+     * Performs the training run.
+     *
+     * @param args the simulated nodes' inventory, their SSH configuration, and a history database file
+     */
     public static void main(String[] args) {
         System.setProperty(Settings.PROPERTY, "none");
         System.exit(run(args[0], args[1], args[2]) ? 0 : 1);
     }
 
-    /** Whether everything went as it should, so that the cache is worth keeping. */
+    /** Returns whether every command completed, so that the cache can be used. */
     private static boolean run(String inventory, String config, String store) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         Environment silent =
@@ -34,7 +38,7 @@ public final class Rehearsal {
                 && Main.run(silent, "quorum", "-i", inventory, "-F", config) == 0;
     }
 
-    /** Something is wrong there, and on a busy machine (3) a node may have left a question open. */
+    /** Whether a scan completed. The nodes have findings (1), and on a busy machine a probe may time out (3). */
     private static boolean isWhole(int code) {
         return code == 1 || code == 3;
     }

@@ -18,17 +18,17 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Fills the launcher's cache: what is the same with each start, and the classes of a {@link Rehearsal} on practice nodes. The
- * rehearsal is a process of its own, since the nodes' classes are not to be in the cache.
+ * Fills the launcher's cache with static output and with the classes that a {@link Rehearsal} loads against simulated
+ * nodes. The training run is a separate process to keep the simulator's classes out of the cache.
  */
 public final class RehearsalNodes {
 
     private RehearsalNodes() {}
 
     /**
-     * Ends with the rehearsal's exit code.
+     * Exits with the training run's exit code.
      *
-     * @param args the cache's directory, and the rehearsal's command line, which gets the nodes' files as arguments
+     * @param args the cache directory, then the training run's command line, to which the nodes' files are appended
      */
     public static void main(String[] args) throws IOException, InterruptedException {
         Path cache = Path.of(args[0]);
@@ -45,7 +45,7 @@ public final class RehearsalNodes {
             command.add(cluster.sshConfig().toString());
             command.add(history.toString());
             try (Subprocess rehearsal = Subprocess.start(new ProcessBuilder(command).inheritIO())) {
-                // It takes seconds; nobody would notice one that hangs in the background.
+                // The run takes seconds. The limit stops one that hangs unnoticed in the background.
                 code = rehearsal.waitFor(Duration.ofMinutes(10));
             } catch (TimeoutException e) {
                 code = 1;

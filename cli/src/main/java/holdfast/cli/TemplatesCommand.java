@@ -17,11 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Lists the templates of what can land on a node, or shows one. */
+/** Lists the templates of the files written to nodes, or shows one. */
 @Command(
         name = "templates",
-        description =
-                "Lists the templates of the files that a fix writes, with their variables; with a NAME shows one.",
+        description = "List the templates that fixes use, with their variables, or show one template.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
@@ -36,7 +35,7 @@ import picocli.CommandLine.Parameters;
         })
 final class TemplatesCommand implements Callable<Integer> {
 
-    @Parameters(arity = "0..1", paramLabel = "NAME", description = "a template's name")
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "Template name")
     @Nullable
     private String name;
 
@@ -67,8 +66,9 @@ final class TemplatesCommand implements Callable<Integer> {
         return TemplatesIndex.ALL.stream()
                 .filter(snippet -> snippet.name().equals(plain))
                 .findFirst()
-                .orElseThrow(() -> new UsageError("there is no template '%s'%s; 'holdfast templates' lists them"
-                        .formatted(wanted, Problems.hint(plain, names))));
+                .orElseThrow(
+                        () -> new UsageError("unknown template '%s'%s; run 'holdfast templates' to list all templates"
+                                .formatted(wanted, Problems.hint(plain, names))));
     }
 
     private void list(Templates templates, Snippet snippet) {
@@ -76,9 +76,9 @@ final class TemplatesCommand implements Callable<Integer> {
         describe(templates, snippet).forEach(line -> terminal.out().println("  " + line));
     }
 
-    /** As comments of the template, so that what is shown can be saved and used as it is. */
+    /** Prints the description as template comments, so that the output can be saved and used as is. */
     private void show(Templates templates, Snippet snippet) {
-        // The name of a user's file could end the comment.
+        // A user's file name could otherwise close the comment.
         describe(templates, snippet)
                 .forEach(line -> terminal.out().println("<#-- " + line.replace("--", "- -") + " -->"));
         terminal.out().print(Clean.block(templates.source(snippet.name())));
@@ -86,11 +86,11 @@ final class TemplatesCommand implements Callable<Integer> {
 
     private static List<String> describe(Templates templates, Snippet snippet) {
         List<String> lines = new ArrayList<>();
-        lines.add("becomes " + snippet.target());
-        lines.add("for the check " + snippet.check());
+        lines.add("destination: " + snippet.target());
+        lines.add("check: " + snippet.check());
         templates
                 .replacement(snippet.name())
-                .ifPresent(file -> lines.add("replaced by " + Clean.line(file.toString())));
+                .ifPresent(file -> lines.add("overridden by: " + Clean.line(file.toString())));
         int width = snippet.variables().stream()
                 .mapToInt(variable -> variable.name().length())
                 .max()

@@ -1,4 +1,4 @@
-/** The program, and the verbs without a family. Nothing outside of {@code holdfast.cli} prints, prompts or exits. */
+/** The entry point and the standalone commands. No code outside {@code holdfast.cli} prints, prompts or exits. */
 @NullMarked
 package holdfast.cli;
 

@@ -1,7 +1,7 @@
-# Completion for bash: the program itself says what can follow.
+# Bash completion for holdfast. The program itself supplies the candidates.
 _holdfast() {
     local line=$COMP_LINE words=() answers=() word whole i
-    # bash also breaks words at = : and @, where no space stands.
+    # Rejoin words that bash split at = : or @ without a space.
     for ((i = 0; i <= COMP_CWORD; i++)); do
         word=${COMP_WORDS[i]}
         if ((i > 0)) && [[ $line != [[:space:]]* ]]; then
@@ -25,7 +25,7 @@ _holdfast() {
         mapfile -t COMPREPLY < <(compgen -d -- "$2")
         ;;
     words)
-        # Only what stands behind the last break is replaced.
+        # Bash replaces only the text after the last word break.
         for word in "${answers[@]:1}"; do
             word=${word%%$'\t'*}
             COMPREPLY+=("${word#"${whole%"$2"}"}")

@@ -1,4 +1,4 @@
-# Completion for fish: the program itself says what can follow.
+# Fish completion for holdfast. The program itself supplies the candidates.
 function __holdfast_candidates
     set -l words (commandline -opc)
     set -l current (commandline -ct)

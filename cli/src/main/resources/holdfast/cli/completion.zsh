@@ -1,5 +1,5 @@
 #compdef holdfast
-# Completion for zsh: the program itself says what can follow.
+# Zsh completion for holdfast. The program itself supplies the candidates.
 _holdfast() {
     local -a answers plain open
     local answer word kind
@@ -19,7 +19,7 @@ _holdfast() {
         ;;
     esac
 }
-# Loaded from fpath it is the function's first call; sourced, it is only defined.
+# When autoloaded from fpath, this is the function's first call. When sourced, only register it.
 if [[ ${funcstack[1]-} == _holdfast ]]; then
     _holdfast "$@"
 else

@@ -27,22 +27,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Whether a copy of a node's configuration opens, and what it holds. */
+/** Verifies a configuration backup and summarizes its contents. */
 @Command(
         name = "check",
         description = {
-            "Does this copy of a node's configuration open, and is all of it there?",
-            "Everything is read and compared, here on this machine. What is in the files is never shown."
+            "Verify that a configuration backup is readable and complete.",
+            "The backup is read and verified locally. File contents are never shown."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:each copy is whole",
-            "1:one is damaged, or no copy at all",
-            "2:a mistake in the command line",
-            "3:one cannot be opened here: no such file, or encrypted to somebody else"
+            "0:all backups are intact",
+            "1:a file is damaged or is not a configuration backup",
+            "2:usage error",
+            "3:a backup cannot be opened: file not found, or encrypted for another key"
         },
         footer = {
             "",
@@ -54,13 +54,13 @@ public final class BackupCheckCommand implements Callable<Integer> {
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
 
-    @Parameters(paramLabel = "FILE", arity = "1..*", description = "copies, encrypted or not")
+    @Parameters(paramLabel = "FILE", arity = "1..*", description = "Backup files, encrypted or unencrypted")
     private List<Path> files = new ArrayList<>();
 
     @Option(
             names = "--identity",
             paramLabel = "FILE",
-            description = "your secret key, for copies that age encrypted; gpg finds its own")
+            description = "Private key for backups encrypted with age (gpg uses its keyring)")
     private @Nullable Path identity;
 
     @Mixin
@@ -91,23 +91,25 @@ public final class BackupCheckCommand implements Callable<Integer> {
             show(screen, name, copy);
             return copy.whole() ? 0 : 1;
         } catch (NoCopyException e) {
-            screen.out().println("%s: %s: %s".formatted(screen.paint("no copy", "31"), name, Clean.line(e.why(), 500)));
+            screen.out()
+                    .println(
+                            "%s: %s: %s".formatted(screen.paint("not a backup", "31"), name, Clean.line(e.why(), 500)));
             return 1;
         } catch (Unsealed.Locked e) {
             screen.err().println("holdfast: %s: %s".formatted(name, Clean.line(e.why(), 500)));
             return 3;
         } catch (SqliteImage.Unavailable e) {
             screen.err()
-                    .println("holdfast: %s cannot be checked: %s"
+                    .println("holdfast: cannot verify %s: %s"
                             .formatted(name, Clean.line(String.valueOf(e.getMessage()), 500)));
             return 3;
         } catch (IOException e) {
             screen.err()
-                    .println("holdfast: %s cannot be read: %s"
+                    .println("holdfast: cannot read %s: %s"
                             .formatted(
                                     name,
                                     e instanceof NoSuchFileException
-                                            ? "there is no such file"
+                                            ? "file not found"
                                             : Clean.line(String.valueOf(e.getMessage()), 300)));
             return 3;
         }
@@ -116,7 +118,7 @@ public final class BackupCheckCommand implements Callable<Integer> {
     private void show(Terminal screen, String name, ConfigCopy copy) {
         PrintStream out = screen.out();
         out.println(
-                "%s: %s".formatted(copy.whole() ? screen.paint("whole", "32") : screen.paint("damaged", "31"), name));
+                "%s: %s".formatted(copy.whole() ? screen.paint("intact", "32") : screen.paint("damaged", "31"), name));
         copy.faults().forEach(fault -> out.println("  " + Clean.line(fault, 500)));
         line(
                 out,
@@ -125,14 +127,14 @@ public final class BackupCheckCommand implements Callable<Integer> {
                         .formatted(
                                 copy.node(),
                                 copy.cluster()
-                                        .map(cluster -> " of the cluster " + cluster)
+                                        .map(cluster -> " in cluster " + cluster)
                                         .orElse(""),
                                 copy.proxmox()
                                         .map(version -> ", Proxmox VE " + version)
                                         .orElse("")));
         line(
                 out,
-                "made",
+                "created",
                 "%s UTC, %s ago".formatted(TIME.format(copy.made().atOffset(ZoneOffset.UTC)), age(copy.made())));
         line(
                 out,
@@ -156,6 +158,6 @@ public final class BackupCheckCommand implements Callable<Integer> {
         Duration age = Duration.between(made, environment.now());
         return age.toDays() > 1
                 ? age.toDays() + " days"
-                : age.toHours() > 1 ? age.toHours() + " hours" : age.toMinutes() + " minutes";
+                : age.toHours() > 1 ? age.toHours() + " hours" : Plural.count(age.toMinutes(), "minute");
     }
 }

@@ -4,10 +4,10 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import picocli.CommandLine.Command;
 
-/** Copies of a node's configuration. */
+/** Groups the commands for configuration backups. */
 @Command(
         name = "backup",
-        description = "Copies of a node's configuration, which the fix of backup.cluster-config has nodes make.",
+        description = "Work with the configuration backups set up by the backup.cluster-config fix.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         subcommands = BackupCheckCommand.class,
@@ -21,6 +21,6 @@ public final class BackupCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new UsageError("backup needs a word more: check");
+        throw new UsageError("backup requires a subcommand: check");
     }
 }

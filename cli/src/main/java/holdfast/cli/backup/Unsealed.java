@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Opens a copy by the program that it was encrypted with: its content comes by a pipe, and never lies on the disk. */
+/** Reads a backup, decrypting it with age or gpg if necessary. The plaintext is piped and never written to disk. */
 final class Unsealed {
 
     private Unsealed() {}
 
-    /** The file is there, and what is in it cannot be seen. */
+    /** The file exists but cannot be decrypted. */
     static final class Locked extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -33,9 +33,11 @@ final class Unsealed {
     }
 
     /**
-     * @param identity the file of the secret key, for age
-     * @throws Locked when it cannot be opened with what is here
-     * @throws NoCopyException when it is no copy
+     * Reads a backup.
+     *
+     * @param identity the private key file for age
+     * @throws Locked if it cannot be decrypted on this machine
+     * @throws NoCopyException if the file is not a configuration backup
      */
     static ConfigCopy read(Path file, @Nullable Path identity) throws Locked, NoCopyException, IOException {
         try (InputStream start = Files.newInputStream(file)) {
@@ -43,11 +45,11 @@ final class Unsealed {
             String text = new String(head, StandardCharsets.ISO_8859_1);
             if (text.startsWith("age-encryption.org/") || text.startsWith("-----BEGIN AGE")) {
                 if (identity == null) {
-                    throw new Locked("it is encrypted: name the file of your secret key with --identity");
+                    throw new Locked("the backup is encrypted; specify your private key file with --identity");
                 }
                 return by(List.of("age", "--decrypt", "--identity", identity.toString(), "--", file.toString()));
             }
-            // A packet of a public key (RFC 9580, 4.2), or its armour.
+            // A public-key encrypted session key packet (RFC 9580, 4.2), or ASCII armor.
             if (text.startsWith("\u0084")
                     || text.startsWith("\u0085")
                     || text.startsWith("\u00c1")
@@ -68,16 +70,16 @@ final class Unsealed {
     private static ConfigCopy by(List<String> command) throws Locked, NoCopyException, IOException {
         Subprocess process;
         try {
-            // It may ask for a passphrase on the terminal itself.
+            // The program may prompt for a passphrase on the terminal.
             process = Subprocess.start(new ProcessBuilder(command).redirectInput(ProcessBuilder.Redirect.INHERIT));
         } catch (IOException e) {
-            throw new Locked("it is encrypted, and %s is not installed here".formatted(command.getFirst()));
+            throw new Locked("the backup is encrypted and %s is not installed".formatted(command.getFirst()));
         }
         try (process) {
             Subprocess.Capture errors = process.captureErrors();
             Optional<ConfigCopy> copy = Optional.empty();
             Optional<NoCopyException> none = Optional.empty();
-            // Closed before the end is waited for: a program whose output nobody reads has none.
+            // Close the stream before waiting: a process never exits while its output is unread.
             try (BufferedInputStream content = new BufferedInputStream(process.stdout())) {
                 content.mark(1);
                 if (content.read() >= 0) {
@@ -92,13 +94,13 @@ final class Unsealed {
                     .lines()
                     .filter(line -> !line.isBlank())
                     .findFirst()
-                    .orElse("it does not say why");
+                    .orElse("no error message");
             if (none.isPresent()) {
                 throw none.get();
             }
-            ConfigCopy read =
-                    copy.orElseThrow(() -> new Locked("%s cannot decrypt it: %s".formatted(command.getFirst(), why)));
-            return ended ? read : read.with("%s says: %s".formatted(command.getFirst(), why));
+            ConfigCopy read = copy.orElseThrow(
+                    () -> new Locked("%s failed to decrypt the backup: %s".formatted(command.getFirst(), why)));
+            return ended ? read : read.with("%s reported: %s".formatted(command.getFirst(), why));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new Locked("interrupted");

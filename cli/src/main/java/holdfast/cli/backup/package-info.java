@@ -1,4 +1,4 @@
-/** {@code backup}: copies of a node's configuration. */
+/** The {@code backup} command, for configuration backups. */
 @NullMarked
 package holdfast.cli.backup;
 

@@ -1,8 +1,8 @@
 package holdfast.cli.console;
 
-/** A verb whose result somebody waits for who does not see the screen. */
+/** A command that may run unattended and must therefore send notifications about usage errors. */
 public interface Awaited {
 
-    /** Tells them that it did not begin, since there is a mistake in its command line. */
+    /** Sends a notification that the command did not start because of a command-line error. */
     void misused(String why) throws InterruptedException;
 }

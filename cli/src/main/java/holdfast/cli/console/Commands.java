@@ -9,26 +9,26 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Makes picocli's command lines of the verbs' classes. */
+/** Builds picocli command lines from the command classes. */
 public final class Commands {
 
     private Commands() {}
 
-    /** The program without its verbs. */
+    /** The top-level command without its subcommands. */
     @Command(name = "holdfast", mixinStandardHelpOptions = true, versionProvider = Version.class)
     private static final class Alone implements Runnable {
         @Override
         public void run() {
-            throw new IllegalStateException("it is only built for a verb");
+            throw new IllegalStateException("this command line requires a subcommand");
         }
     }
 
     /**
-     * The program with that verb alone that the first word names. To read what is written at all the others costs a start
-     * more than all that a short one does.
+     * Builds a command line with only the subcommand that the first word names. Reading the annotations of all commands
+     * would take longer than running a short one.
      *
-     * @param verbs where it is looked for
-     * @return empty when it is none of them
+     * @param verbs the command classes to search
+     * @return empty if none matches
      */
     public static Optional<CommandLine> one(Environment environment, List<Class<?>> verbs, String... words) {
         for (Class<?> verb : verbs) {
@@ -42,18 +42,18 @@ public final class Commands {
         return Optional.empty();
     }
 
-    /** With every word as it was typed: {@code @} begins a file to the options that say so, and a group to others. */
+    /** Disables argument files: {@code @} introduces a file for some options and a group for others. */
     public static CommandLine literal(CommandLine line) {
         return line.setExpandAtFiles(false);
     }
 
-    /** Has all of a command line read, whatever is wrong in it; the mistakes are in its result. */
+    /** Makes the parser read the entire command line and collect errors in its result. */
     public static void collectMistakes(CommandLine line) {
         line.getCommandSpec().parser().collectErrors(true);
         line.getSubcommands().values().forEach(Commands::collectMistakes);
     }
 
-    /** What is wrong in a command line, in a sentence. */
+    /** Describes a command-line error in one sentence. */
     public static String reason(ParameterException problem) {
         if (problem.getCause() instanceof Expected expected && problem.getArgSpec() instanceof OptionSpec option) {
             return option.longestName() + " " + expected.getMessage();

@@ -48,7 +48,11 @@ public record Environment(
         return clock.instant();
     }
 
-    /** @throws UsageError when there is no state directory */
+    /**
+     * Returns the state directory.
+     *
+     * @throws UsageError if there is none
+     */
     public Path state() {
         return stateDirectory.get();
     }

@@ -2,16 +2,18 @@ package holdfast.cli.console;
 
 import picocli.CommandLine.TypeConversionException;
 
-/** The value of an option is none of those that it takes. The message gets the option's name where it is shown. */
+/** An invalid option value. The option's name is prepended when the message is shown. */
 public final class Expected extends TypeConversionException {
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param what what the option takes, such as {@code 1 to 1000}
-     * @param value what was given
-     * @param hint what may help besides; empty for nothing
+     * Creates the exception.
+     *
+     * @param what the accepted values, such as {@code 1 to 1000}
+     * @param value the given value
+     * @param hint an additional hint, or empty
      */
     public Expected(String what, String value, String hint) {
-        super("takes %s, not '%s'%s".formatted(what, value, hint));
+        super("expects %s, not '%s'%s".formatted(what, value, hint));
     }
 }

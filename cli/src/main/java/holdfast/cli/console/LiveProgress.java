@@ -15,10 +15,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One line on standard error while nodes are visited: how many are in which phase, and who is slow. */
+/** A progress line on standard error that shows how many nodes are in each phase and which are slow. */
 public final class LiveProgress implements Progress, Watcher, AutoCloseable {
 
-    /** A node that has been in one phase for longer is named. */
+    /** A node that stays in one phase for longer is listed as slow. */
     private static final long SLOW_NANOS = 5_000_000_000L;
 
     private static final long REDRAW_MILLIS = 150;
@@ -33,7 +33,7 @@ public final class LiveProgress implements Progress, Watcher, AutoCloseable {
 
     private record Step(Phase phase, long since) {}
 
-    /** A target of a fix that is under way, and when its timer fires; 0 while it is not armed. */
+    /** The current step of a fix and the time at which its rollback timer fires, or 0 if the timer is not armed. */
     private record Fixing(String step, long since, long firesAt) {}
 
     private final Map<String, Fixing> fixing = new LinkedHashMap<>();
@@ -43,7 +43,7 @@ public final class LiveProgress implements Progress, Watcher, AutoCloseable {
         this.shown = shown;
     }
 
-    /** Begins to draw. */
+    /** Starts drawing. */
     public LiveProgress start(int nodes) {
         synchronized (this) {
             total = nodes;
@@ -87,7 +87,7 @@ public final class LiveProgress implements Progress, Watcher, AutoCloseable {
         interrupt("note: %s: %s".formatted(Clean.line(target, 60), Clean.line(sentence, 600)));
     }
 
-    /** Prints a line of its own without spoiling the live one. */
+    /** Prints a line without garbling the progress line. */
     public synchronized void interrupt(String line) {
         erase();
         terminal.err().println(line);
@@ -104,7 +104,7 @@ public final class LiveProgress implements Progress, Watcher, AutoCloseable {
         }
     }
 
-    /** Keeps the line away while a person is asked something. */
+    /** Hides the progress line during a prompt. */
     public <T> T without(Supplier<T> question) {
         synchronized (this) {
             erase();
@@ -139,7 +139,7 @@ public final class LiveProgress implements Progress, Watcher, AutoCloseable {
                 .collect(Collectors.groupingBy(Step::phase, () -> new EnumMap<>(Phase.class), Collectors.counting())));
         long done = counts.getOrDefault(Phase.DONE, 0L);
         if (done == total) {
-            // On few cores a fleet's verdicts come long after its answers.
+            // With few cores, evaluating a fleet finishes long after collection.
             return "%d/%d nodes  evaluating".formatted(done, total);
         }
         String phases = counts.entrySet().stream()
@@ -177,7 +177,7 @@ public final class LiveProgress implements Progress, Watcher, AutoCloseable {
                                         Clean.line(entry.getValue().step(), 50),
                                         entry.getValue().firesAt() == 0
                                                 ? ""
-                                                : " (put back in %d s unless proved)"
+                                                : " (rollback in %d s unless verified)"
                                                         .formatted(Math.max(
                                                                 0,
                                                                 (entry.getValue()

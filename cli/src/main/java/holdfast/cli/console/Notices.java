@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Notes on standard error, each once, beside the live line. */
+/** Prints notes to standard error, once each, without disturbing the progress line. */
 public final class Notices implements Consumer<String> {
 
     private final Environment environment;
@@ -32,9 +32,9 @@ public final class Notices implements Consumer<String> {
     }
 
     /**
-     * For notes that say the same with each run: a person reads them once.
+     * Returns a sink for notes that are the same on every run, which an interactive user sees only once.
      *
-     * @param again whether they are wanted all the same
+     * @param again whether to show them even if they were shown before
      */
     public Consumer<String> once(boolean again) {
         return notice -> {
@@ -44,7 +44,7 @@ public final class Notices implements Consumer<String> {
         };
     }
 
-    /** Something that went wrong: told also where notes are not wanted. */
+    /** Prints an error, even in quiet mode. */
     public void trouble(String what) {
         progress.interrupt("holdfast: " + Clean.line(what, 1000));
     }

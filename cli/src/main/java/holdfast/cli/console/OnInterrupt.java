@@ -5,8 +5,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What Ctrl-C, or another end of the process, sets off while some work is under way. However that work ends, closing
- * this takes it back: an ordinary end is told as no interruption, and nobody waits for work that is over.
+ * Runs an action if the process is terminated, for example by Ctrl-C, while work is in progress. Closing removes the
+ * hook, so that a normal exit is not reported as an interruption and does not wait for finished work.
  */
 public final class OnInterrupt implements AutoCloseable {
 
@@ -15,9 +15,11 @@ public final class OnInterrupt implements AutoCloseable {
     private volatile boolean begun;
 
     /**
-     * @param react done at once
-     * @param patience for so long the end of the process waits until this is closed
-     * @param givingUp said when it was not closed by then
+     * Installs the shutdown hook.
+     *
+     * @param react runs immediately
+     * @param patience how long shutdown waits for this object to be closed
+     * @param givingUp runs if it is not closed in time
      */
     public OnInterrupt(Runnable react, Duration patience, Runnable givingUp) {
         hook = new Thread(
@@ -36,20 +38,20 @@ public final class OnInterrupt implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /** Something to say when the process is ended, with nothing to wait for. */
+    /** Prints a message on termination, without waiting for anything. */
     public static OnInterrupt saying(Runnable words) {
         return new OnInterrupt(words, Duration.ZERO, () -> {});
     }
 
-    /** Whether the process is ending, and waits until this is closed. */
+    /** Whether the process is shutting down and waiting for this object to be closed. */
     public boolean begun() {
         return begun;
     }
 
     /**
-     * The work is over; a second call changes nothing.
+     * Marks the work as finished. Idempotent.
      *
-     * @return whether the process is ending already
+     * @return whether the process is already shutting down
      */
     public boolean ended() {
         over.countDown();

@@ -2,7 +2,7 @@ package holdfast.cli.console;
 
 import holdfast.node.local.ThisMachine;
 
-/** Who runs this, and where, as journals and reports name them. */
+/** The local user and machine, as recorded in journals and reports. */
 public final class Operator {
 
     private Operator() {}

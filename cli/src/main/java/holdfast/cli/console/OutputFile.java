@@ -15,56 +15,55 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * A file that a verb writes: looked at before anything is contacted, written whole or not at all.
+ * A file that a command writes. It is validated before any node is contacted and written atomically.
  *
- * @param option the option that names it, for messages
- * @param file where it goes
+ * @param option the option that specifies it, for error messages
+ * @param file the destination
  */
 public record OutputFile(String option, Path file) {
 
     private static final Set<PosixFilePermission> READABLE = PosixFilePermissions.fromString("rw-r--r--");
 
     /**
-     * Tells what would keep it from being written.
+     * Checks that the file can be written.
      *
-     * @param replace whether a file that exists may be replaced
-     * @throws UsageError with what to do
+     * @param replace whether an existing file may be replaced
+     * @throws UsageError if it cannot be written
      */
     public OutputFile check(boolean replace) {
         Path directory = directory();
         if (!Files.isDirectory(directory)) {
-            throw new UsageError("%s: there is no directory %s: make it first".formatted(option, directory));
+            throw new UsageError("%s: directory %s does not exist; create it first".formatted(option, directory));
         }
         if (!Files.isWritable(directory)) {
-            throw new UsageError("%s: %s may not be written to".formatted(option, directory));
+            throw new UsageError("%s: %s is not writable".formatted(option, directory));
         }
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             if (!Files.isRegularFile(file)) {
                 throw new UsageError("%s: %s is not a regular file".formatted(option, file));
             }
             if (!replace) {
-                throw new UsageError("%s: %s exists: --force replaces it".formatted(option, file));
+                throw new UsageError("%s: %s already exists; use --force to overwrite it".formatted(option, file));
             }
         }
         return this;
     }
 
-    /** Whether there is such a file. */
     public boolean exists() {
         return Files.exists(file);
     }
 
     /**
-     * Writes it: readers see the former file or the new one, never a part.
+     * Writes the file atomically.
      *
-     * @param replace whether a file that exists is replaced, with its mode kept
-     * @throws UsageError when it cannot be written, or came into being meanwhile
+     * @param replace whether to replace an existing file, preserving its mode
+     * @throws UsageError if it cannot be written or was created in the meantime
      */
     public void write(String text, boolean replace) {
         write(text.getBytes(StandardCharsets.UTF_8), replace);
     }
 
-    /** As {@link #write(String, boolean)}, byte for byte. */
+    /** Like {@link #write(String, boolean)}, for bytes. */
     public void write(byte[] content, boolean replace) {
         write(out -> out.write(content), replace);
     }
@@ -74,10 +73,10 @@ public record OutputFile(String option, Path file) {
         void to(OutputStream out) throws IOException;
     }
 
-    /** As {@link #write(String, boolean)}, for what is too long to be held. */
+    /** Like {@link #write(String, boolean)}, for content that is too large to hold in memory. */
     public void write(Content content, boolean replace) {
         try {
-            // A link stays one: what it points to is replaced.
+            // Preserve a symbolic link and replace its target.
             Path target = replace && Files.exists(file) ? file.toRealPath() : file;
             Path temporary = Files.createTempFile(target.toAbsolutePath().getParent(), ".holdfast-", ".tmp");
             try {
@@ -95,20 +94,21 @@ public record OutputFile(String option, Path file) {
                 Files.deleteIfExists(temporary);
             }
         } catch (FileAlreadyExistsException e) {
-            throw new UsageError("%s: %s was made by somebody meanwhile: --force replaces it".formatted(option, file));
+            throw new UsageError(
+                    "%s: %s was created by another process; use --force to overwrite it".formatted(option, file));
         } catch (IOException e) {
-            throw new UsageError("%s: %s could not be written: %s".formatted(option, file, e));
+            throw new UsageError("%s: cannot write %s: %s".formatted(option, file, e));
         }
     }
 
-    /** Unlike a rename, a link never replaces what somebody made in between. */
+    /** Publishes a file with a hard link, which unlike a rename never replaces a file created in the meantime. */
     public static void link(Path temporary, Path target) throws IOException {
         try {
             Files.createLink(target, temporary);
         } catch (FileAlreadyExistsException e) {
             throw e;
         } catch (UnsupportedOperationException | FileSystemException e) {
-            // FAT and some network file systems have no links.
+            // FAT and some network file systems do not support hard links.
             Files.move(temporary, target);
         }
     }

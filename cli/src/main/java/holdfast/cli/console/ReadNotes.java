@@ -12,14 +12,14 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Which notes this user has read already, by their digests. */
+/** Tracks the notes that this user has already seen, by digest. */
 final class ReadNotes {
 
     private static final int MOST = 500;
 
     private ReadNotes() {}
 
-    /** Whether it is new to him; it is from now on known. Where that cannot be remembered, each note is new. */
+    /** Marks a note as seen and returns whether it is new. If the state cannot be saved, every note is new. */
     static boolean add(Environment environment, String notice) {
         try {
             String digest = digest(notice);
@@ -46,7 +46,7 @@ final class ReadNotes {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(notice.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(digest, 0, 8);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("each Java has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is required on every Java platform", e);
         }
     }
 }

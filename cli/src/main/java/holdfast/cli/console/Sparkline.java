@@ -2,7 +2,7 @@ package holdfast.cli.console;
 
 import java.util.List;
 
-/** A row of numbers as a row of bars, one character each. */
+/** Renders numbers as bars, one character each. */
 public final class Sparkline {
 
     private static final String BARS = "▁▂▃▄▅▆▇█";
@@ -11,8 +11,10 @@ public final class Sparkline {
     private Sparkline() {}
 
     /**
-     * @param lowest what the lowest bar stands for
-     * @param highest what the highest bar stands for; where it is not above the lowest, all bars are the lowest
+     * Renders the values.
+     *
+     * @param lowest the value of the lowest bar
+     * @param highest the value of the highest bar; if it does not exceed {@code lowest}, all bars are the lowest
      */
     public static String of(List<Double> values, double lowest, double highest, boolean unicode) {
         String bars = unicode ? BARS : ASCII;

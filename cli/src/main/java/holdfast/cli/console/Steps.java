@@ -4,8 +4,8 @@ import holdfast.text.Advice;
 import java.io.PrintStream;
 
 /**
- * What a person can do, step by step. What is there to be copied stays whole, on a line of its own where there is no
- * room behind the sentence.
+ * Prints remediation steps. Commands are never wrapped, so that they can be copied; one that does not fit after its
+ * sentence gets its own line.
  */
 public final class Steps {
 
@@ -15,8 +15,10 @@ public final class Steps {
     private final Typed typed;
 
     /**
-     * @param lead what stands before each step, such as a bullet
-     * @param typed what led to them
+     * Creates a printer.
+     *
+     * @param lead the prefix of each step, such as a bullet
+     * @param typed the command line that produced the steps
      */
     public Steps(Terminal terminal, PrintStream out, String lead, Typed typed) {
         this.typed = typed;
@@ -25,12 +27,16 @@ public final class Steps {
         this.lead = lead;
     }
 
-    /** The bullet that this terminal can show. */
+    /** Returns a bullet that the terminal can display. */
     public static String bullet(Terminal terminal) {
         return terminal.unicode() ? "• " : "* ";
     }
 
-    /** @param step as advice has it: a sentence, a command, or both with a colon between them */
+    /**
+     * Prints one step.
+     *
+     * @param step a sentence, a command, or both separated by a colon
+     */
     public void print(String step) {
         Advice told = Advice.of(step);
         Advice advice = new Advice(told.say(), typed.completed(told.copy()));

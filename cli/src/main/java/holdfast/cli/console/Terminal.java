@@ -10,16 +10,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Where output goes and what it can show. The launcher finds out which streams are terminals, since Java 21
- * cannot tell.
+ * The output streams and their capabilities. The launcher detects which streams are terminals, because Java 21 cannot.
  *
  * @param out for results
  * @param err for progress and diagnostics
- * @param outIsTerminal whether a person reads {@code out}
- * @param errIsTerminal whether a person reads {@code err}
- * @param colour whether colours are wanted: a terminal, and no {@code NO_COLOR}
- * @param unicode whether the locale can show symbols beyond ASCII
- * @param columns how wide it is
+ * @param outIsTerminal whether {@code out} is a terminal
+ * @param errIsTerminal whether {@code err} is a terminal
+ * @param colour whether to use colors: a terminal, and no {@code NO_COLOR}
+ * @param unicode whether the locale supports non-ASCII symbols
+ * @param columns the terminal width
  */
 public record Terminal(
         PrintStream out,
@@ -30,7 +29,7 @@ public record Terminal(
         boolean unicode,
         int columns) {
 
-    /** What is not certain, or not grave: magenta, which can be read on white and on black, as yellow cannot. */
+    /** The color of unknown results and warnings. Unlike yellow, magenta is readable on both white and black. */
     public static final String DOUBT = "35";
 
     public static Terminal ofProcess() {
@@ -42,7 +41,7 @@ public record Terminal(
                 .or(() -> Optional.ofNullable(environment.get("LC_CTYPE")).filter(value -> !value.isEmpty()))
                 .or(() -> Optional.ofNullable(environment.get("LANG")))
                 .orElse("");
-        // Only a terminal may be unable to show UTF-8; files and pipes get it always.
+        // Only a terminal may lack UTF-8 support; files and pipes always get UTF-8.
         boolean unicode =
                 !out || locale.toUpperCase(Locale.ROOT).replace("-", "").contains("UTF8");
         boolean dumb = "dumb".equals(environment.get("TERM"));
@@ -65,7 +64,7 @@ public record Terminal(
         return new Terminal(out, err, outIsTerminal, errIsTerminal, false, unicode, columns);
     }
 
-    /** Coloured where colours are wanted; the code is that of an escape sequence, such as {@code 31;1}. */
+    /** Applies an SGR code such as {@code 31;1} if colors are enabled. */
     public String paint(String text, String code) {
         return colour ? "\033[" + code + "m" + text + "\033[0m" : text;
     }
@@ -75,29 +74,29 @@ public record Terminal(
     }
 
     /**
-     * Asks for a line, with echo.
+     * Prompts for a line, with echo.
      *
-     * @throws UsageError when there is nobody to ask
+     * @throws UsageError if standard input is not a terminal
      */
     public String line(String question) {
         if (!Boolean.getBoolean("holdfast.stdin.terminal")) {
-            throw new UsageError("nobody can be asked: standard input is not a terminal");
+            throw new UsageError("cannot prompt for input: standard input is not a terminal");
         }
-        String answer = Objects.requireNonNull(System.console(), "the launcher saw a terminal")
+        String answer = Objects.requireNonNull(System.console(), "the launcher detected a terminal")
                 .readLine("%s", question);
         return answer == null ? "" : answer.strip();
     }
 
     /**
-     * Asks without echo.
+     * Prompts for a secret, without echo.
      *
-     * @throws UsageError when there is nobody to ask
+     * @throws UsageError if standard input is not a terminal
      */
     public char[] ask(String prompt) {
         if (!Boolean.getBoolean("holdfast.stdin.terminal")) {
-            throw new UsageError("cannot ask for the %s: standard input is not a terminal".formatted(prompt));
+            throw new UsageError("cannot prompt for the %s: standard input is not a terminal".formatted(prompt));
         }
-        char[] answer = Objects.requireNonNull(System.console(), "the launcher saw a terminal")
+        char[] answer = Objects.requireNonNull(System.console(), "the launcher detected a terminal")
                 .readPassword("%s: ", prompt);
         return answer == null ? new char[0] : answer;
     }

@@ -3,27 +3,27 @@ package holdfast.cli.console;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Text in columns and lines, whatever colours it has. */
+/** Pads and wraps text that may contain color codes. */
 public final class Text {
 
-    /** No narrower, however far to the right a text begins. */
+    /** The minimum wrap width, regardless of indentation. */
     private static final int NARROWEST = 30;
 
     private Text() {}
 
-    /** With spaces behind it up to a width; as it is where it is wider. */
+    /** Pads text on the right to the given width. Longer text is returned unchanged. */
     public static String pad(String text, int width) {
         return text + " ".repeat(Math.max(0, width - width(text)));
     }
 
-    /** How many columns it takes: an escape sequence takes none. */
+    /** Returns the display width, ignoring escape sequences. */
     public static int width(String text) {
         return text.indexOf('\033') < 0
                 ? text.length()
                 : text.replaceAll("\033\\[[0-9;]*m", "").length();
     }
 
-    /** In lines of at most that width; words that are wider stay whole, so that they can be copied. */
+    /** Wraps text to the given width. Longer words are not split, so that they can be copied. */
     public static List<String> wrap(String text, int width) {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder();
@@ -41,7 +41,7 @@ public final class Text {
         return lines;
     }
 
-    /** Wrapped behind a head, with the further lines under the first. */
+    /** Wraps text after a prefix, with a hanging indent. */
     public static List<String> wrap(String head, String text, int columns) {
         int start = width(head);
         List<String> lines = wrap(text, Math.max(NARROWEST, columns - start));

@@ -1,23 +1,23 @@
 package holdfast.cli.console;
 
 /**
- * The command line that led to a result: what leads on from there starts the same program, and reaches the same nodes.
+ * The command line that produced a result, used to suggest follow-up commands for the same nodes.
  *
- * @param program how this person starts it
- * @param line all of it, as a shell takes it; empty where nothing leads on
- * @param reach the options of it that say which nodes and how to log in, as a shell takes them
+ * @param program how the user invokes holdfast
+ * @param line the complete command line, shell-quoted; empty to suppress suggestions
+ * @param reach its inventory and connection options, shell-quoted
  */
 public record Typed(String program, String line, String reach) {
 
-    /** Nothing leads on. */
+    /** Suppresses follow-up suggestions. */
     public static final Typed NOTHING = new Typed("", "", "");
 
-    /** A command line that names no nodes. */
+    /** Creates a command line that selects no nodes. */
     public static Typed of(String program, String rest) {
         return new Typed(program, program + " " + rest, "");
     }
 
-    /** A command of holdfast's own as it can be typed here; any other as it is. */
+    /** Adds the program path and connection options to a holdfast command. Other commands are returned unchanged. */
     public String completed(String command) {
         return line.isEmpty() || !command.startsWith("holdfast ")
                 ? command

@@ -1,6 +1,6 @@
 package holdfast.cli.console;
 
-/** The user's mistake: exit code 2, one clear sentence, no stack trace. */
+/** A user error: exit code 2, one clear sentence, no stack trace. */
 public final class UsageError extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -2,10 +2,10 @@ package holdfast.cli.console;
 
 import picocli.CommandLine;
 
-/** Which holdfast this is. */
+/** The holdfast version. */
 public final class Version implements CommandLine.IVersionProvider {
 
-    /** The version alone, as the build wrote it into the jar; {@code development} outside of one. */
+    /** Returns the version from the JAR manifest, or {@code development} outside a JAR. */
     public static String number() {
         String version = Version.class.getPackage().getImplementationVersion();
         return version == null ? "development" : version;

@@ -1,4 +1,4 @@
-/** What all verbs need of the terminal and the process; knows no verb and no option. */
+/** Terminal and process support shared by all commands. Does not depend on any command or option. */
 @NullMarked
 package holdfast.cli.console;
 

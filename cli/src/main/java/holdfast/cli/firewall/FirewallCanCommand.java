@@ -26,22 +26,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Whether one address can open a connection to a port, and by which rule. */
+/** Shows whether an address can connect to a port, and which rule decides. */
 @Command(
         name = "can",
         description = {
-            "Can this address open a connection to this port?",
-            "Reckoned from the rules that the kernel of each node holds, whoever put them there, with the rule that decides."
+            "Check whether an address can connect to a port.",
+            "Evaluates the rules loaded in each node's kernel, regardless of their origin, and shows the deciding rule."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:yes, on all nodes that were asked",
-            "1:no, on one of them at least",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
-            "3:cannot tell"
+            "0:allowed on all selected nodes",
+            "1:blocked on at least one node",
+            "2:usage, inventory or policy error; no node was contacted",
+            "3:unknown"
         },
         footer = {
             "",
@@ -53,10 +53,10 @@ public final class FirewallCanCommand implements Callable<Integer> {
 
     private static final Pattern PORT = Pattern.compile("([1-9]\\d{0,4})(?:/(tcp|udp))?");
 
-    @Parameters(index = "0", paramLabel = "ADDRESS", description = "who wants to get in, such as 203.0.113.9")
+    @Parameters(index = "0", paramLabel = "ADDRESS", description = "Source address, such as 203.0.113.9")
     private String address = "";
 
-    @Parameters(index = "1", paramLabel = "PORT", description = "such as 8006, or 161/udp")
+    @Parameters(index = "1", paramLabel = "PORT", description = "Destination port, such as 8006 or 161/udp")
     private String port = "";
 
     @Mixin
@@ -99,9 +99,9 @@ public final class FirewallCanCommand implements Callable<Integer> {
         } else {
             answers.forEach(answer -> show(screen, answer));
         }
-        // Whoever reads the answer elsewhere must not take an empty file for a no.
+        // A consumer must not interpret empty output as "blocked".
         if (screen.out().checkError()) {
-            screen.err().println("holdfast: the answer could not be written");
+            screen.err().println("holdfast: failed to write the result");
             return 3;
         }
         return switch (FirewallPoll.together(answers)) {
@@ -121,18 +121,18 @@ public final class FirewallCanCommand implements Callable<Integer> {
                                 " ".repeat(13 - word.length()),
                                 Clean.line(answer.node(), 60),
                                 Clean.line(answer.because(), 500)));
-        answer.rule().ifPresent(rule -> screen.out().println(" ".repeat(13) + "by " + Clean.line(rule, 500)));
+        answer.rule().ifPresent(rule -> screen.out().println(" ".repeat(13) + "rule: " + Clean.line(rule, 500)));
     }
 
     private FirewallPoll.Question question() {
         Matcher wanted = PORT.matcher(port);
         if (!wanted.matches() || Integer.parseInt(wanted.group(1)) > 65_535) {
-            throw new UsageError("'%s' is not a port such as 8006 or 161/udp".formatted(port));
+            throw new UsageError("'%s' is not a valid port, such as 8006 or 161/udp".formatted(port));
         }
         return new FirewallPoll.Question(
                 Cidr.address(address)
                         .orElseThrow(() -> new UsageError(
-                                "'%s' is not an address such as 203.0.113.9: names are not looked up, since nodes see addresses"
+                                "'%s' is not a valid IP address, such as 203.0.113.9; host names are not resolved because firewall rules match addresses"
                                         .formatted(address))),
                 "udp".equals(wanted.group(2)) ? Transport.UDP : Transport.TCP,
                 Integer.parseInt(wanted.group(1)));

@@ -4,10 +4,10 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import picocli.CommandLine.Command;
 
-/** Who can reach a node. */
+/** Groups the commands that query firewall rules. */
 @Command(
         name = "firewall",
-        description = "Who can reach a node, by the rules that its kernel holds. Changes nothing.",
+        description = "Query the active firewall rules of the nodes (read-only).",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         subcommands = FirewallCanCommand.class,
@@ -21,6 +21,6 @@ public final class FirewallCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new UsageError("firewall needs a word more: can");
+        throw new UsageError("firewall requires a subcommand: can");
     }
 }

@@ -1,4 +1,4 @@
-/** {@code firewall}: who can reach a node. */
+/** The {@code firewall} command, which shows which addresses can reach a node. */
 @NullMarked
 package holdfast.cli.firewall;
 

@@ -42,27 +42,27 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Reads one member and writes the inventory of its whole cluster, with the host keys that could be verified. */
+/** Queries one member and writes an inventory of its cluster, with the host keys that could be verified. */
 @Command(
         name = "discover",
-        description = "Reads one member of a cluster and writes an inventory of all of them.",
+        description = "Generate an inventory of a cluster from one of its members.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:every member's key was verified",
-            "1:a member presents another key than it should",
-            "2:a mistake in the command line; nothing was contacted",
-            "3:a member did not answer, or its key cannot be compared"
+            "0:all host keys verified",
+            "1:a member presented an unexpected host key",
+            "2:usage error; no node was contacted",
+            "3:a member did not respond, or its host key could not be verified"
         },
         footer = {
             "",
-            "One login, on the member that is named. The others are asked for their host keys only, without logging in, and the answers are compared with the keys that the cluster knows its members by. Only keys that agree are written.",
+            "holdfast logs in only to the given member. It fetches the other members' host keys without logging in and compares them with the keys stored in the cluster. Only matching keys are written.",
             "",
             "Examples:",
             "  holdfast inventory discover root@pve1.example.com",
-            "  holdfast inventory discover ops@192.0.2.11 -b -o lab.yml    # and lab.known_hosts beside it",
+            "  holdfast inventory discover ops@192.0.2.11 -b -o lab.yml    # also writes lab.known_hosts",
             "  holdfast inventory discover pve1 -o lab.yml --known-hosts ~/.ssh/known_hosts"
         })
 final class DiscoverCommand implements Callable<Integer> {
@@ -75,13 +75,13 @@ final class DiscoverCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "[USER@]HOST[:PORT]",
-            description = "a member: its name or address, or an alias of the ssh configuration")
+            description = "Any cluster member: host name, address or SSH config alias")
     private String member = "";
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
-            description = "write the inventory to FILE (default: standard output)")
+            description = "Write the inventory to FILE (default: standard output)")
     @Nullable
     private Path output;
 
@@ -89,14 +89,14 @@ final class DiscoverCommand implements Callable<Integer> {
             names = "--known-hosts",
             paramLabel = "FILE",
             description =
-                    "write the verified host keys to FILE, or add them where FILE exists (default with -o: beside the inventory, as NAME.known_hosts)")
+                    "Write or append the verified host keys to FILE (default with -o: NAME.known_hosts next to the inventory)")
     @Nullable
     private Path knownHosts;
 
     @Option(
             names = "--force",
             description =
-                    "replace an inventory that exists, and the known_hosts file beside it; never one of --known-hosts")
+                    "Overwrite an existing inventory and its NAME.known_hosts file (never the --known-hosts file)")
     private boolean force;
 
     @Mixin
@@ -105,7 +105,7 @@ final class DiscoverCommand implements Callable<Integer> {
     @Mixin
     private ScreenOptions view = new ScreenOptions();
 
-    @Option(names = "--step", hidden = true, description = "another verb goes on from here: no next step is named")
+    @Option(names = "--step", hidden = true, description = "Omit the next-step hint when run by another command")
     private boolean step;
 
     private final Environment environment;
@@ -116,7 +116,7 @@ final class DiscoverCommand implements Callable<Integer> {
         this.terminal = environment.terminal();
     }
 
-    /** Where the keys go. */
+    /** The destination of the host keys. */
     private record KeyFile(OutputFile file, boolean adds) {}
 
     @Override
@@ -146,7 +146,7 @@ final class DiscoverCommand implements Callable<Integer> {
         boolean become = (ssh.become || ssh.askBecomePassword) && !found.user().equals("root");
         String text = found.inventory(
                 now, Version.number(), become, keys.map(key -> key.file().file().toString()));
-        // Where the inventory is the result on standard output, nothing else may stand there.
+        // When the inventory goes to standard output, everything else goes to standard error.
         PrintStream told = inventory.isPresent() ? screen.out() : screen.err();
         if (inventory.isEmpty()) {
             screen.out().print(text);
@@ -176,7 +176,7 @@ final class DiscoverCommand implements Callable<Integer> {
             return;
         }
         if (keys.isEmpty()) {
-            told.println("next: -o FILE.yml writes the inventory, and the verified host keys beside it");
+            told.println("next: add -o FILE.yml to save the inventory and the verified host keys");
             return;
         }
         if (output != null) {
@@ -205,7 +205,7 @@ final class DiscoverCommand implements Callable<Integer> {
         return holdfast.text.Shell.word(text);
     }
 
-    // ------------------------------------------------------------------ the member that is asked
+    // ------------------------------------------------------------------ the member to query
 
     private Target target() {
         Matcher parts = MEMBER.matcher(member);
@@ -222,19 +222,19 @@ final class DiscoverCommand implements Callable<Integer> {
                 port = OptionalInt.of(Integer.parseInt(parts.group("port")));
             }
         } else {
-            throw misnamed("it is not [USER@]HOST[:PORT]");
+            throw misnamed("expected [USER@]HOST[:PORT]");
         }
         if (!Names.isHost(host) || (parts.matches() && parts.group("six") != null && !Names.isIpv6(host))) {
-            throw misnamed("'%s' is not a host name or an IP address".formatted(host));
+            throw misnamed("'%s' is not a valid host name or IP address".formatted(host));
         }
         if (port.isPresent() && (port.getAsInt() < 1 || port.getAsInt() > 65535)) {
-            throw misnamed("a port is a number from 1 to 65535");
+            throw misnamed("the port must be between 1 and 65535");
         }
         if (user != null && !Names.isLogin(user)) {
-            throw misnamed("'%s' is not a user name".formatted(user));
+            throw misnamed("'%s' is not a valid user name".formatted(user));
         }
         if (user != null && ssh.user != null && !user.equals(ssh.user)) {
-            throw misnamed("-u says %s: name one user".formatted(ssh.user));
+            throw misnamed("the user conflicts with -u %s".formatted(ssh.user));
         }
         return new Target(
                 host,
@@ -247,11 +247,11 @@ final class DiscoverCommand implements Callable<Integer> {
     }
 
     private UsageError misnamed(String why) {
-        return new UsageError("discover asks one member, such as root@pve1.example.com, not '%s': %s"
+        return new UsageError("invalid cluster member '%s': %s (example: root@pve1.example.com)"
                 .formatted(Clean.line(member, 100), why));
     }
 
-    // ------------------------------------------------------------------ the keys
+    // ------------------------------------------------------------------ host keys
 
     private Optional<KeyFile> keyFile() {
         if (knownHosts != null) {
@@ -259,7 +259,8 @@ final class DiscoverCommand implements Callable<Integer> {
                     && output.toAbsolutePath()
                             .normalize()
                             .equals(knownHosts.toAbsolutePath().normalize())) {
-                throw new UsageError("--output and --known-hosts both name %s: name two files".formatted(output));
+                throw new UsageError(
+                        "--output and --known-hosts must be different files, but both are %s".formatted(output));
             }
             OutputFile file = new OutputFile("--known-hosts", knownHosts).check(true);
             return Optional.of(new KeyFile(file, file.exists()));
@@ -288,18 +289,18 @@ final class DiscoverCommand implements Callable<Integer> {
                 HostKey key0 = new HostKey(words[1], words[2]);
                 List<HostKey> known = there.keysOf(words[0]);
                 if (there.revokes(words[0], key0)) {
-                    conflicts.add("%s has revoked the %s key of %s, so it was not added"
+                    conflicts.add("%s marks the %s key of %s as revoked, so it was not added"
                             .formatted(file, key0.type(), words[0]));
                 } else if (known.stream().anyMatch(other -> other.type().equals(key0.type()) && !other.equals(key0))) {
                     conflicts.add(
-                            "%s has another %s key for %s, so the verified one was not added: remove the old one with: ssh-keygen -f %s -R '%s'"
+                            "%s has a different %s key for %s, so the verified key was not added; remove the old key: ssh-keygen -f %s -R '%s'"
                                     .formatted(file, key0.type(), words[0], file, words[0]));
                 } else if (!known.contains(key0)) {
                     added.add(line);
                 }
             }
             if (!added.isEmpty()) {
-                // Bytes as they are: the lines of others stay what they were.
+                // Preserve the existing lines byte for byte.
                 String before = Files.readString(file, StandardCharsets.ISO_8859_1);
                 String between = before.isEmpty() || before.endsWith("\n") ? "" : "\n";
                 String after = before + between + added.stream().collect(Collectors.joining("\n", "", "\n"));
@@ -307,7 +308,7 @@ final class DiscoverCommand implements Callable<Integer> {
             }
             return "added to %s: %s".formatted(file, Plural.count(added.size(), "key"));
         } catch (IOException e) {
-            throw new UsageError("--known-hosts: %s could not be read: %s".formatted(file, e));
+            throw new UsageError("--known-hosts: cannot read %s: %s".formatted(file, e));
         }
     }
 }

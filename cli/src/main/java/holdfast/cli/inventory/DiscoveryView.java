@@ -9,7 +9,7 @@ import holdfast.text.Clean;
 import java.io.PrintStream;
 import java.util.stream.Collectors;
 
-/** A discovered cluster for a person: each member, and what became of its host keys. */
+/** Prints a discovered cluster: each member and the result of verifying its host keys. */
 final class DiscoveryView {
 
     private static final int INDENT = 6;
@@ -27,7 +27,7 @@ final class DiscoveryView {
                         .cluster()
                         .map(name -> "  cluster " + Clean.line(name, 60))
                         .orElse("  standalone node")
-                + ", as " + found.roster().self() + " knows it");
+                + ", as reported by " + found.roster().self());
         int names = found.members().stream()
                 .mapToInt(member -> member.name().length())
                 .max()
@@ -49,22 +49,22 @@ final class DiscoveryView {
             member.check().remarks().forEach(this::wrapped);
             if (member.check().state() == KeyCheck.State.UNANSWERED
                     && !member.check().keys().isEmpty()) {
-                wrapped("it is in the inventory; the key that the cluster knows it by was not checked, and stands in "
-                        + "the keys' file as a comment only");
+                wrapped(
+                        "added to the inventory; the host key stored in the cluster could not be verified and is written only as a comment");
             }
         }
         found.roster().doubts().forEach(doubt -> {
-            out.println("  " + symbol(KeyCheck.State.UNVERIFIED) + " not sure");
+            out.println("  " + symbol(KeyCheck.State.UNVERIFIED) + " warning");
             wrapped(doubt);
         });
     }
 
     private static String word(KeyCheck.State state) {
         return switch (state) {
-            case VERIFIED -> "verified: the node presents what the cluster knows";
-            case MISMATCH -> "WRONG HOST KEY: none of its keys is written, do not log in before you know why";
-            case UNVERIFIED -> "not verified: its key is not written";
-            case UNANSWERED -> "no answer";
+            case VERIFIED -> "verified: the host key matches the cluster's record";
+            case MISMATCH -> "HOST KEY MISMATCH: no key saved; do not log in until you know the cause";
+            case UNVERIFIED -> "not verified: no key saved";
+            case UNANSWERED -> "no response";
         };
     }
 

@@ -19,10 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What the inventory says, after ranges, groups and variables are merged. */
+/** Shows the inventory after ranges are expanded and groups and variables are merged. */
 @Command(
         name = "inventory",
-        description = "Shows which nodes the inventory names, and their groups; finds the nodes of a cluster.",
+        description = "Show the inventory's hosts and groups, or discover a cluster.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         subcommands = {InventoryCommand.ListCommand.class, InventoryCommand.GraphCommand.class, DiscoverCommand.class},
@@ -36,13 +36,13 @@ public final class InventoryCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new UsageError("inventory needs a word more: list, graph or discover");
+        throw new UsageError("inventory requires a subcommand: list, graph or discover");
     }
 
-    /** The hosts, a line each. */
+    /** Lists the hosts, one per line. */
     @Command(
             name = "list",
-            description = "Lists the hosts with address, user and groups; --list prints JSON for Ansible.",
+            description = "List the hosts with their address, user and groups.",
             mixinStandardHelpOptions = true,
             versionProvider = Version.class,
             footer = {
@@ -58,7 +58,7 @@ public final class InventoryCommand implements Runnable {
         @Mixin
         private InventoryOptions inventory;
 
-        @Option(names = "--list", description = "JSON in the shape of an Ansible dynamic inventory")
+        @Option(names = "--list", description = "Print JSON in Ansible's dynamic inventory format")
         private boolean json;
 
         ListCommand(Terminal terminal) {
@@ -68,7 +68,7 @@ public final class InventoryCommand implements Runnable {
         @Override
         public Integer call() {
             if (json && inventory.limit != null) {
-                throw new UsageError("--list shows the whole inventory; leave out --list or -l");
+                throw new UsageError("--list always prints the entire inventory and cannot be combined with -l");
             }
             Inventory loaded = inventory.load();
             List<Host> hosts = inventory.select(loaded);
@@ -78,7 +78,7 @@ public final class InventoryCommand implements Runnable {
                 terminal.out().println(loaded.toAnsibleJson().stripTrailing());
                 if (!loaded.withheld().isEmpty()) {
                     terminal.err()
-                            .println("note: the values of these variables are left out, they look secret: "
+                            .println("note: omitted the values of variables that look like secrets: "
                                     + Clean.line(String.join(", ", loaded.withheld())));
                 }
                 return 0;
@@ -128,14 +128,14 @@ public final class InventoryCommand implements Runnable {
     /** The groups as a tree. */
     @Command(
             name = "graph",
-            description = "Draws the groups and hosts as a tree.",
+            description = "Show the groups and hosts as a tree.",
             mixinStandardHelpOptions = true,
             versionProvider = Version.class,
             footer = {
                 "",
                 "Examples:",
                 "  holdfast inventory graph -i inventories/fleet",
-                "  holdfast inventory graph    # the one of the settings"
+                "  holdfast inventory graph    # the configured inventory"
             })
     static final class GraphCommand implements Callable<Integer> {
 
@@ -151,7 +151,8 @@ public final class InventoryCommand implements Runnable {
         @Override
         public Integer call() {
             if (inventory.limit != null) {
-                throw new UsageError("graph shows the whole inventory; 'inventory list -l PATTERN' shows a part of it");
+                throw new UsageError(
+                        "graph always shows the entire inventory; to filter hosts, use 'inventory list -l PATTERN'");
             }
             terminal.out().println(inventory.load().graph().stripTrailing());
             return 0;

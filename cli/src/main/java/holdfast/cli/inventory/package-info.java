@@ -1,4 +1,4 @@
-/** {@code inventory}: what is in one, and what a cluster says of its members. */
+/** The {@code inventory} command, which shows inventories and discovers clusters. */
 @NullMarked
 package holdfast.cli.inventory;
 

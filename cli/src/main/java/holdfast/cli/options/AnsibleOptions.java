@@ -20,39 +20,39 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What an inventory leans on where Ansible is used beside holdfast: {@code ansible.cfg} and the vault's password. */
+/** Options for inventories shared with Ansible: {@code ansible.cfg} and the vault password. */
 public final class AnsibleOptions {
 
     @Option(
             names = "--ansible-config",
             paramLabel = "FILE",
-            description = "this ansible.cfg, instead of the one that Ansible would find")
+            description = "Use this ansible.cfg instead of searching for one")
     public @Nullable Path config;
 
-    @Option(names = "--no-ansible-config", description = "no ansible.cfg at all, and no ANSIBLE_… variables")
+    @Option(names = "--no-ansible-config", description = "Ignore ansible.cfg and the ANSIBLE_… environment variables")
     public boolean noConfig;
 
     @Option(
             names = "--vault-password-file",
             paramLabel = "FILE",
-            description = "opens what ansible-vault has encrypted; a program is run for it (repeatable)")
+            description = "Ansible Vault password file, or a program that prints the password (repeatable)")
     List<Path> vaultPasswordFiles = new ArrayList<>();
 
     private final Set<String> consulted = new TreeSet<>();
 
     private final Path home = Path.of(System.getProperty("user.home", "/"));
 
-    /** The file that is used; empty where there is none. */
+    /** Returns the configuration file in use, if any. */
     Optional<Path> file(Consumer<String> notices) {
         if (config != null && noConfig) {
-            throw new UsageError("--ansible-config names a file, and --no-ansible-config wants none: leave out one");
+            throw new UsageError("--ansible-config and --no-ansible-config cannot be combined");
         }
         if (AnsibleConfig.NO_FILE.equals(config)) {
             return Optional.empty();
         }
         if (config != null && !(Files.isRegularFile(config) && Files.isReadable(config))) {
             throw new UsageError(
-                    "--ansible-config: there is no file %s that can be read; --no-ansible-config does without"
+                    "--ansible-config: %s is missing or unreadable; use --no-ansible-config to run without one"
                             .formatted(config));
         }
         return noConfig
@@ -61,7 +61,10 @@ public final class AnsibleOptions {
                         .or(() -> AnsibleConfig.find(here(), home, AnsibleOptions::variable, notices));
     }
 
-    /** Whether Ansible, started here, would take another inventory than the one of its users' own configuration. */
+    /**
+     * Whether Ansible would take its inventory from this directory or environment, rather than from the user's own
+     * configuration.
+     */
     boolean namesInventoryHere() {
         return !configuration().inventory().isEmpty()
                 && (config != null
@@ -73,14 +76,14 @@ public final class AnsibleOptions {
                                 .orElse(false));
     }
 
-    /** What counts here, as far as it can be read. */
+    /** Returns the effective configuration, ignoring errors. */
     public AnsibleConfig configuration() {
         return noConfig
                 ? AnsibleConfig.NONE
                 : AnsibleConfig.read(file(notice -> {}), here(), home, AnsibleOptions::variable, new Problems());
     }
 
-    /** The file that is found here and says something, where another directory or user would find another one. */
+    /** Returns the configuration file if it sets anything and another directory or user would find a different one. */
     public Optional<Path> ownFile() {
         return file(notice -> {})
                 .filter(found -> !found.equals(Path.of("/etc/ansible/ansible.cfg")))
@@ -88,9 +91,9 @@ public final class AnsibleOptions {
     }
 
     /**
-     * Reads the configuration and the passwords.
+     * Reads the configuration and the vault passwords.
      *
-     * @param forInventory whether the configuration has to say which inventory is meant
+     * @param forInventory whether the inventory must come from the configuration
      */
     Surroundings surroundings(boolean forInventory) {
         Problems problems = new Problems();
@@ -102,17 +105,17 @@ public final class AnsibleOptions {
         if (forInventory && !ansible.inventory().isEmpty()) {
             for (String source : ansible.inventory()) {
                 if (!Files.exists(Path.of(source))) {
-                    throw new UsageError("there is no inventory %s, which %s names: mend it there, or name one with -i"
+                    throw new UsageError("inventory %s, set in %s, does not exist; correct the setting or use -i"
                             .formatted(source, ansible.source()));
                 }
             }
-            notices.add("the inventory is %s, as %s says"
-                    .formatted(String.join(", ", ansible.inventory()), ansible.source()));
+            notices.add(
+                    "using inventory %s from %s".formatted(String.join(", ", ansible.inventory()), ansible.source()));
         }
         return new Surroundings(home, this::consult, ansible, vault(ansible), project(found), notices, true);
     }
 
-    /** Where playbooks would be: Ansible reads the group_vars there, too. */
+    /** Returns the playbook directory, where Ansible also reads group_vars. */
     private Optional<Path> project(Optional<Path> found) {
         return found.map(Path::toAbsolutePath)
                 .map(Path::getParent)
@@ -121,7 +124,7 @@ public final class AnsibleOptions {
 
     private Vault vault(AnsibleConfig ansible) {
         if (vaultPasswordFiles.isEmpty()) {
-            // Whoever has such a configuration may have nothing encrypted here, and must not be asked for a password.
+            // Read the password lazily: the inventory may contain nothing encrypted, and then must not cause a prompt.
             return new Vault(() -> configured(ansible));
         }
         List<Secret> passwords = new ArrayList<>();
@@ -129,7 +132,7 @@ public final class AnsibleOptions {
             try {
                 passwords.add(VaultPassword.read(file));
             } catch (NotOpened e) {
-                throw new UsageError("the vault's password: %s %s".formatted(file, e.why()));
+                throw new UsageError("vault password file %s %s".formatted(file, e.why()));
             }
         }
         return new Vault(passwords);
@@ -142,21 +145,21 @@ public final class AnsibleOptions {
             try {
                 passwords.add(VaultPassword.read(file, id.label()));
             } catch (NotOpened e) {
-                throw new NotOpened("is encrypted with ansible-vault, and %s, which %s names for the password, %s"
+                throw new NotOpened("is encrypted with ansible-vault, but the password file %s (set in %s) %s"
                         .formatted(Clean.line(file.toString()), Clean.line(ansible.source()), e.why()));
             }
         }
         return passwords;
     }
 
-    /** What the environment had to say; a timer has another one. */
+    /** Returns the environment variables that were used. A scheduled scan would not have them. */
     public Set<String> consulted() {
         return Set.copyOf(consulted);
     }
 
     private Optional<String> consult(String name) {
         Optional<String> value = variable(name);
-        // A schedule names the inventory itself.
+        // A schedule specifies the inventory explicitly.
         if (value.isPresent() && !name.equals("HOME") && !name.equals("ANSIBLE_INVENTORY")) {
             consulted.add(name);
         }
@@ -171,7 +174,7 @@ public final class AnsibleOptions {
         return Path.of("").toAbsolutePath();
     }
 
-    /** Takes over what the command line leaves open. */
+    /** Copies the options that the command line does not set. */
     void unlessGiven(AnsibleOptions other) {
         if (config == null && !noConfig) {
             config = other.config;
@@ -180,18 +183,18 @@ public final class AnsibleOptions {
         vaultPasswordFiles = vaultPasswordFiles.isEmpty() ? other.vaultPasswordFiles : vaultPasswordFiles;
     }
 
-    /** Relative paths were typed in this directory. */
+    /** Resolves relative paths against this directory. */
     void startedIn(Path directory) {
         config = config == null ? null : directory.resolve(config);
         vaultPasswordFiles = vaultPasswordFiles.stream().map(directory::resolve).toList();
     }
 
-    /** What a recorded command line does not name was not there: that of an earlier version knew no configuration. */
+    /** Disables the configuration unless the recorded command line specifies one. Older versions did not read any. */
     public void asRecorded() {
         noConfig = config == null;
     }
 
-    /** As a command line has it that means the same from any directory: the configuration that is found here is named. */
+    /** Returns the options as arguments that work from any directory, with the configuration file made explicit. */
     List<String> words() {
         List<String> words = new ArrayList<>();
         Optional<Path> found = file(notice -> {});

@@ -13,38 +13,38 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** Which of the catalogue's checks run. */
+/** The options that select checks. */
 public final class CheckSelection {
 
     @Option(
             names = "--checks",
             paramLabel = "ID",
             split = ",",
-            description = "only these checks, ids or globs: sshd.*,time.skew (repeatable)")
+            description = "Run only these checks, by ID or glob: sshd.*,time.skew (repeatable)")
     private List<String> ids = new ArrayList<>();
 
     @Option(
             names = {"-t", "--tags"},
             paramLabel = "TAG",
             split = ",",
-            description = "only checks with one of these tags or areas")
+            description = "Run only checks with one of these tags or areas")
     private List<String> tags = new ArrayList<>();
 
     @Option(
             names = "--skip-tags",
             paramLabel = "TAG",
             split = ",",
-            description = "no check with one of these tags or areas")
+            description = "Skip checks with any of these tags or areas")
     private List<String> skipTags = new ArrayList<>();
 
-    /** Takes over a selection where the command line has none of its own. */
+    /** Uses the given checks unless the command line selects some. */
     public void unlessGiven(List<String> checks) {
         if (ids.isEmpty() && tags.isEmpty() && skipTags.isEmpty()) {
             ids = List.copyOf(checks);
         }
     }
 
-    /** The selection as a command line has it; empty for all checks. */
+    /** Returns the selection as command-line arguments; empty for all checks. */
     public String words() {
         return Stream.of(words("--checks", ids), words("-t", tags), words("--skip-tags", skipTags))
                 .filter(words -> !words.isEmpty())
@@ -55,11 +55,11 @@ public final class CheckSelection {
         return values.isEmpty() ? "" : option + " " + String.join(",", values);
     }
 
-    /** The selected checks in the catalogue's order. */
+    /** Returns the selected checks in catalog order. */
     public List<Check<?>> checks() {
         for (String glob : ids) {
             if (Catalogue.ALL.stream().noneMatch(check -> matches(glob, check))) {
-                throw new UsageError("there is no check '%s'%s; 'holdfast checks' lists them"
+                throw new UsageError("unknown check '%s'%s; run 'holdfast checks' to list all checks"
                         .formatted(
                                 glob,
                                 Problems.hint(
@@ -67,7 +67,7 @@ public final class CheckSelection {
                                         Catalogue.ALL.stream().map(Check::id).toList())));
             }
         }
-        // As Ansible has it.
+        // Same as Ansible.
         boolean everything = tags.contains("all");
         Set<String> known = new TreeSet<>();
         Catalogue.ALL.forEach(check -> known.addAll(tagsOf(check)));
@@ -84,7 +84,7 @@ public final class CheckSelection {
                 .filter(check -> tagsOf(check).stream().noneMatch(skipTags::contains))
                 .toList();
         if (selected.isEmpty()) {
-            throw new UsageError("--checks, --tags and --skip-tags together leave no check");
+            throw new UsageError("no checks match this combination of --checks, --tags and --skip-tags");
         }
         return selected;
     }
@@ -92,9 +92,9 @@ public final class CheckSelection {
     private static void requireTag(String tag, Set<String> known) {
         if (!known.contains(tag)) {
             if (Catalogue.ALL.stream().anyMatch(check -> check.id().equals(tag))) {
-                throw new UsageError("'%s' is a check: --checks %s".formatted(tag, tag));
+                throw new UsageError("'%s' is a check ID, not a tag; use --checks %s".formatted(tag, tag));
             }
-            throw new UsageError("there is no tag '%s'%s; known: %s"
+            throw new UsageError("unknown tag '%s'%s; valid tags: %s"
                     .formatted(tag, Problems.hint(tag, known), String.join(", ", known)));
         }
     }
@@ -103,7 +103,7 @@ public final class CheckSelection {
         return Glob.matches(glob.strip(), check.id());
     }
 
-    /** The area is a tag of its own. */
+    /** Returns a check's tags, including its area. */
     public static List<String> tagsOf(Check<?> check) {
         List<String> all = new ArrayList<>();
         all.add(check.id().substring(0, check.id().indexOf('.')));

@@ -17,15 +17,19 @@ import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 
 /**
- * What an option takes that knows a few words, in any case: read here, and offered where a shell completes the line.
+ * Parses and completes an option value from a fixed set of case-insensitive words.
  *
- * @param <T> what a word stands for
+ * @param <T> the parsed type
  */
 public abstract class Choice<T> implements ITypeConverter<T>, Iterable<String> {
 
     private final Map<String, T> meanings = new LinkedHashMap<>();
 
-    /** @param word the word of each, in lower case */
+    /**
+     * Creates the choice.
+     *
+     * @param word returns the lower-case word for a value
+     */
     protected Choice(List<T> all, Function<T, String> word) {
         all.forEach(one -> meanings.put(word.apply(one), one));
     }
@@ -45,7 +49,7 @@ public abstract class Choice<T> implements ITypeConverter<T>, Iterable<String> {
         return meaning;
     }
 
-    /** What there is to say to somebody who has looked for another word. */
+    /** Returns an extra hint for an invalid value. */
     String remark() {
         return "";
     }
@@ -55,20 +59,20 @@ public abstract class Choice<T> implements ITypeConverter<T>, Iterable<String> {
         return List.copyOf(meanings.keySet()).iterator();
     }
 
-    /** Words that stand for themselves. */
+    /** A choice of plain strings. */
     public abstract static class OfWords extends Choice<String> {
         protected OfWords(String... words) {
             super(List.of(words), Function.identity());
         }
 
-        /** Nothing is what a script makes of a variable that is not set: the default. */
+        /** An empty value, as from an unset shell variable, selects the default. */
         @Override
         public String convert(String value) {
             return value.isEmpty() ? value : super.convert(value);
         }
     }
 
-    /** How much a finding matters. */
+    /** A choice of severities. */
     static final class OfSeverity extends Choice<Severity> {
         OfSeverity() {
             super(List.of(Severity.values()), Severity::label);
@@ -76,9 +80,9 @@ public abstract class Choice<T> implements ITypeConverter<T>, Iterable<String> {
     }
 
     /**
-     * What goes to standard output.
+     * The format of standard output.
      *
-     * @param report empty for what a person reads
+     * @param report empty for console output
      */
     record Output(Optional<ReportFormat> report) {
 
@@ -89,7 +93,7 @@ public abstract class Choice<T> implements ITypeConverter<T>, Iterable<String> {
         }
     }
 
-    /** A report, or what a person reads. */
+    /** A choice of a report format or console output. */
     static final class OfOutput extends Choice<Output> {
         OfOutput() {
             super(
@@ -101,7 +105,7 @@ public abstract class Choice<T> implements ITypeConverter<T>, Iterable<String> {
         }
     }
 
-    /** What is done with the key of a host that nobody knows. */
+    /** A choice of how to handle unknown host keys. */
     static final class OfHostKeys extends Choice<HostKeys> {
         OfHostKeys() {
             super(List.of(HostKeys.values()), OfHostKeys::word);
@@ -109,7 +113,7 @@ public abstract class Choice<T> implements ITypeConverter<T>, Iterable<String> {
 
         @Override
         String remark() {
-            return "; there is no mode that ignores a changed key";
+            return "; a changed host key is always rejected";
         }
 
         static String word(HostKeys mode) {

@@ -2,9 +2,9 @@ package holdfast.cli.options;
 
 import picocli.CommandLine.Option;
 
-/** Whether a verb may use colours. */
+/** The {@code --no-color} option. */
 public final class ColourOption {
 
-    @Option(names = "--no-color", description = "no colours (as with NO_COLOR)")
+    @Option(names = "--no-color", description = "Disable colors (same as NO_COLOR)")
     public boolean off;
 }

@@ -11,27 +11,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Secrets that systemd hands to a service: files in {@code $CREDENTIALS_DIRECTORY}, which only that service can read
- * (systemd.exec(5), LoadCredentialEncrypted=). They stand in for a person who would type them.
+ * Secrets that systemd passes to a service instead of prompts: files in {@code $CREDENTIALS_DIRECTORY} that only that
+ * service can read (systemd.exec(5), LoadCredentialEncrypted=).
  *
- * @param directory where they are; empty outside of a service that has some
+ * @param directory the credentials directory; empty if the process has none
  */
 public record Credentials(Optional<Path> directory) {
 
-    /** Opens a private key. */
+    /** The passphrase of a private key. */
     static final String PASSPHRASE = "holdfast.passphrase";
 
-    /** Answers {@code -K}. */
+    /** The password for {@code -K}. */
     public static final String SUDO_PASSWORD = "holdfast.sudo-password";
 
     private static final long LIMIT = 64 * 1024;
 
-    /** Those of this process. */
     static Credentials ofProcess() {
         return of(System.getenv());
     }
 
-    /** Those that an environment names. */
     static Credentials of(Map<String, String> environment) {
         String named = environment.getOrDefault("CREDENTIALS_DIRECTORY", "");
         try {
@@ -43,9 +41,9 @@ public record Credentials(Optional<Path> directory) {
     }
 
     /**
-     * A secret, without the line feed at its end.
+     * Returns a secret without its trailing newline.
      *
-     * @throws UsageError when it is there and cannot be read
+     * @throws UsageError if it exists but cannot be read
      */
     Optional<Secret> secret(String name) {
         return directory
@@ -54,14 +52,15 @@ public record Credentials(Optional<Path> directory) {
                 .map(file -> {
                     try {
                         if (Files.size(file) > LIMIT) {
-                            throw new UsageError("the credential %s is too large for a secret".formatted(name));
+                            throw new UsageError("systemd credential %s is too large".formatted(name));
                         }
                         return Secret.of(Files.readString(file)
                                 .replaceFirst("\\R\\z", "")
                                 .toCharArray());
                     } catch (IOException e) {
                         throw new UsageError(
-                                "the credential %s cannot be read: is it loaded for this service?".formatted(name));
+                                "cannot read systemd credential %s; check that it is loaded for this service"
+                                        .formatted(name));
                     }
                 });
     }

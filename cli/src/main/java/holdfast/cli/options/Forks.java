@@ -4,7 +4,7 @@ import holdfast.cli.console.Expected;
 import holdfast.cli.settings.Key;
 import picocli.CommandLine.ITypeConverter;
 
-/** How many nodes are visited at the same time. */
+/** Parses the value of {@code --forks}. */
 public final class Forks implements ITypeConverter<Integer> {
 
     @Override

@@ -6,10 +6,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How many nodes are visited side by side. */
+/** The limit on how many nodes are processed in parallel. */
 public final class ForksOption {
 
-    /** Dead nodes among them; how many are really visited is found out on the way. */
+    /** Includes unreachable nodes. The actual concurrency adapts during the run. */
     private static final int MOST_VISITS = 500;
 
     private static final int USUAL_CHANGES = 50;
@@ -17,22 +17,21 @@ public final class ForksOption {
     @Option(
             names = {"-f", "--forks"},
             paramLabel = "N",
-            description =
-                    "visit at most N nodes at the same time (default: as many as this machine and the way to them bear; 50 to change them)",
+            description = "Connect to at most N nodes in parallel (default: automatic; 50 when making changes)",
             converter = Forks.class)
     private @Nullable Integer forks;
 
-    /** How many nodes may be read at the same time. */
+    /** Returns how many nodes may be read in parallel. */
     public int visits() {
         return given().orElse(MOST_VISITS);
     }
 
-    /** How many clusters and standalone nodes may be changed at the same time. */
+    /** Returns how many clusters and standalone nodes may be changed in parallel. */
     public int changes() {
         return given().orElse(USUAL_CHANGES);
     }
 
-    /** The option's, else the settings'. */
+    /** Returns the option's value, or else the configured one. */
     private Optional<Integer> given() {
         return Optional.ofNullable(forks)
                 .or(() -> Settings.ofProcess().get(Key.FORKS).map(setting -> Integer.valueOf(setting.value())));

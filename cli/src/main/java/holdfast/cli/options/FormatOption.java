@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Option;
 
-/** For a person or for a program. */
+/** Selects console or JSON output. */
 public final class FormatOption {
 
     enum Format {
@@ -21,12 +21,11 @@ public final class FormatOption {
     @Option(
             names = "--format",
             paramLabel = "console|json",
-            description = "what goes to standard output (default: console)",
+            description = "Output format (default: console)",
             converter = Formats.class,
             completionCandidates = Formats.class)
     private Format format = Format.CONSOLE;
 
-    /** Whether a program reads it. */
     public boolean json() {
         return format == Format.JSON;
     }

@@ -6,19 +6,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What a report for people is called. */
+/** The title and organization shown in a report. */
 public final class HeadingOptions {
 
-    @Option(names = "--title", paramLabel = "TEXT", description = "a title for the HTML report")
+    @Option(names = "--title", paramLabel = "TEXT", description = "Title of the HTML report")
     private @Nullable String title;
 
     @Option(
             names = {"--organisation", "--organization"},
             paramLabel = "TEXT",
-            description = "whose report it is, above the title")
+            description = "Organization name, shown above the title")
     private @Nullable String organisation;
 
-    /** The report under the heading that was asked for. */
+    /** Applies the heading to a report. */
     public Reported on(Reported reported) {
         return reported.under(new Heading(present(title), present(organisation)));
     }

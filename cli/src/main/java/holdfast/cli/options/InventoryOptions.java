@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which nodes, and what is right for them: the same for every verb that has to do with nodes. */
+/** The inventory and policy options, shared by all commands that work with nodes. */
 public final class InventoryOptions {
 
     private static final Pattern FAILED = Pattern.compile("@([0-9A-Za-z][0-9A-Za-z-]{0,63})\\.failed");
@@ -33,44 +33,43 @@ public final class InventoryOptions {
     @Option(
             names = {"-i", "--inventory"},
             paramLabel = "SOURCE",
-            description = "inventory file, directory, program, or a list with a comma: pve1,pve2, (repeatable)")
+            description =
+                    "Inventory file, directory or script, or a comma-separated host list: pve1,pve2, (repeatable)")
     public List<String> sources = new ArrayList<>();
 
     @Option(
             names = {"-l", "--limit"},
             paramLabel = "PATTERN",
             description =
-                    "only these hosts: names, groups, globs, prod:&eu:!canary, ~regex, @file, or @RUN.failed for what a fix left undone")
+                    "Limit the run to these hosts: names, groups, globs, prod:&eu:!canary, ~regex, @file, or @RUN.failed for the nodes a fix did not finish")
     public @Nullable String limit;
 
     @Option(
             names = {"-e", "--extra-vars"},
             paramLabel = "VARS",
-            description = "key=value or @FILE; outranks the inventory (repeatable)")
+            description = "Variables as key=value or @FILE; they override the inventory (repeatable)")
     List<String> extraVars = new ArrayList<>();
 
     @Option(
             names = "--policy",
             paramLabel = "FILE",
-            description = "policy file, merged over the profile it names (repeatable: a later one over an earlier one)")
+            description = "Policy file, merged over its profile (repeatable; later files take precedence)")
     List<Path> policies = new ArrayList<>();
 
-    @Option(
-            names = "--strict",
-            description = "refuse an inventory in which anything is wrong, also where nobody selects it")
+    @Option(names = "--strict", description = "Fail on any inventory error, even in hosts that are not selected")
     boolean strict;
 
-    /** Only for what a run records: an inventory that was not trusted then is not trusted by its undo either. */
-    @Option(names = "--untrusted-inventory", hidden = true, description = "the inventory may run nothing")
+    /** Used in recorded options: an inventory that a run did not trust is not trusted by its undo either. */
+    @Option(names = "--untrusted-inventory", hidden = true, description = "Do not let the inventory run programs")
     private boolean untrusted;
 
     @Mixin
     public AnsibleOptions ansible = new AnsibleOptions();
 
-    /** Whether a recorded command line has its say, which counts more than today's settings. */
+    /** Whether recorded options were applied. They take precedence over the current settings. */
     private boolean recorded;
 
-    /** Which settings were used for what the command line leaves open. */
+    /** Notes on the settings that were used in place of omitted options. */
     private List<String> chosen = List.of();
 
     private final Environment environment;
@@ -79,7 +78,7 @@ public final class InventoryOptions {
         this.environment = environment;
     }
 
-    /** Takes over what decides what is right, where the command line leaves it open. */
+    /** Copies the policy options that the command line does not set. */
     public void unlessGiven(InventoryOptions other) {
         recorded = true;
         untrusted = untrusted || (sources.isEmpty() && other.untrusted);
@@ -88,7 +87,7 @@ public final class InventoryOptions {
         extraVars = extraVars.isEmpty() ? other.extraVars : extraVars;
     }
 
-    /** Relative paths were typed in this directory. */
+    /** Resolves relative paths against this directory. */
     public void startedIn(Path directory) {
         ansible.startedIn(directory);
         policies = policies.stream().map(directory::resolve).toList();
@@ -97,7 +96,7 @@ public final class InventoryOptions {
                 .toList();
     }
 
-    /** What decides what is right, as a command line has it, with files that can be found from any directory. */
+    /** Returns the policy options as arguments with absolute paths. */
     public List<String> words() {
         List<String> words = new ArrayList<>();
         policies.forEach(policy -> words.addAll(
@@ -116,12 +115,15 @@ public final class InventoryOptions {
         return words;
     }
 
-    /** Which inventory and policy it is where the command line does not say so, and who says it. */
+    /** Returns notes on the inventory and policy that came from settings, with their sources. */
     public List<String> chosen() {
         return chosen;
     }
 
-    /** What the settings say of the inventory where the command line is silent; Ansible's, started here, counts more. */
+    /**
+     * Returns the configured inventory if the command line has none. A local Ansible configuration takes precedence
+     * over the user's settings.
+     */
     public Optional<Setting> inventory(Settings settings) {
         return sources.isEmpty()
                 ? settings.get(Key.INVENTORY)
@@ -130,8 +132,8 @@ public final class InventoryOptions {
     }
 
     /**
-     * The inventory, or all of its mistakes at once. Where the command line names none, it is the settings', else
-     * Ansible's.
+     * Loads the inventory from the command line, the settings or Ansible's configuration, in that order. All errors are
+     * reported together.
      */
     public Inventory load() {
         Settings settings = recorded ? Settings.NONE : Settings.ofProcess();
@@ -150,22 +152,21 @@ public final class InventoryOptions {
         }
         if (sources.isEmpty()) {
             throw new UsageError(
-                    "no inventory: name one with -i FILE, or nodes with -i pve1,pve2, or write \"inventory: FILE\" into ~/.config/holdfast/config.yml");
+                    "no inventory specified; use -i FILE or -i pve1,pve2, or add \"inventory: FILE\" to ~/.config/holdfast/config.yml");
         }
         Inventory inventory = Inventory.load(sources, extraVars, policies, surroundings);
         return strict ? inventory.strict() : inventory;
     }
 
-    /** The hosts that are meant, or what has to be mended before anything is done with them. */
+    /** Returns the selected hosts, or throws with the errors that must be fixed first. */
     public List<Host> select(Inventory inventory) {
         return limit == null ? inventory.select() : inventory.select(withoutRuns(limit));
     }
 
     /**
-     * The hosts that are meant, as far as they can be members of a cluster: what is reached by other means than ssh is
-     * none, so nobody waits for its word.
+     * Returns the selected hosts that can be cluster members. Hosts with a connection type other than SSH are skipped.
      *
-     * @param notices told who is left out, and which inventory it is
+     * @param notices receives the skipped hosts and the inventory in use
      */
     public List<Host> selectMembers(Notices notices) {
         List<Host> selected = select(load());
@@ -175,7 +176,7 @@ public final class InventoryOptions {
         if (possible.isEmpty() || possible.size() == selected.size()) {
             return selected;
         }
-        notices.accept("not asked, since they are reached by other means than ssh: "
+        notices.accept("skipping hosts that do not use SSH: "
                 + selected.stream()
                         .filter(host -> host.access().foreign())
                         .map(Host::name)
@@ -183,7 +184,10 @@ public final class InventoryOptions {
         return possible;
     }
 
-    /** {@code @RUN.failed} is the nodes that a run left undone, unless there is such a file: then it is Ansible's. */
+    /**
+     * Expands {@code @RUN.failed} to the nodes that the run did not finish. If a file of that name exists, it is read
+     * as in Ansible.
+     */
     private String withoutRuns(String limit) {
         Matcher run = FAILED.matcher(limit);
         if (!run.matches() || Files.exists(Path.of(limit.substring(1)))) {
@@ -192,15 +196,15 @@ public final class InventoryOptions {
         try {
             List<String> left = left(environment.runs().read(run.group(1)));
             if (left.isEmpty()) {
-                throw new UsageError("--limit: run %s left nothing undone".formatted(run.group(1)));
+                throw new UsageError("--limit: run %s has no failed or unfinished nodes".formatted(run.group(1)));
             }
             return String.join(",", left);
         } catch (JournalException e) {
-            throw new UsageError("--limit: there is no file %s, and %s".formatted(limit.substring(1), e.why()));
+            throw new UsageError("--limit: file %s does not exist, and %s".formatted(limit.substring(1), e.why()));
         }
     }
 
-    /** The nodes that are needed to bring a run to its end; a cluster's change is proved on all of its members. */
+    /** Returns the nodes needed to finish a run. A cluster-wide change is verified on all members. */
     public static List<String> left(RecordedRun run) {
         List<String> failed = run.failedNodes();
         List<String> members = run.planned().values().stream()

@@ -14,23 +14,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where a result goes. */
+/** The output file options. */
 public final class ResultOptions {
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
-            description = "write it to FILE (default: standard output)")
+            description = "Write the output to FILE (default: standard output)")
     @Nullable
     private Path output;
 
-    @Option(names = "--force", description = "replace FILE if it exists")
+    @Option(names = "--force", description = "Overwrite FILE if it exists")
     private boolean force;
 
     /**
-     * The format: the one that was asked for, else the one that FILE's name ends in, else the first.
+     * Returns the requested format, else the one matching the file extension, else the first.
      *
-     * @param asked empty where nothing was asked for
+     * @param asked the requested format, or empty
      */
     public String format(String asked, Iterable<String> formats) {
         List<String> all = new ArrayList<>();
@@ -38,7 +38,7 @@ public final class ResultOptions {
         return asked.isEmpty() ? ending().filter(all::contains).orElse(all.get(0)) : asked;
     }
 
-    /** What the name of FILE ends in, such as {@code json}. */
+    /** Returns the file extension, such as {@code json}. */
     public Optional<String> ending() {
         return Optional.ofNullable(output)
                 .map(Path::getFileName)
@@ -47,15 +47,15 @@ public final class ResultOptions {
                 .map(name -> name.substring(name.lastIndexOf('.') + 1));
     }
 
-    /** The file, looked at before anything is contacted. */
+    /** Returns the output file, validated before any node is contacted. */
     public Optional<OutputFile> file() {
         return Optional.ofNullable(output).map(path -> new OutputFile("--output", path).check(force));
     }
 
     /**
-     * Puts a result where it belongs.
+     * Writes the result to the file or standard output.
      *
-     * @return false when nobody can have got it
+     * @return false if writing failed
      */
     public boolean put(Terminal screen, Optional<OutputFile> file, String text) {
         if (file.isPresent()) {
@@ -65,13 +65,13 @@ public final class ResultOptions {
         }
         screen.out().print(text);
         if (screen.out().checkError()) {
-            screen.err().println("holdfast: the result could not be written");
+            screen.err().println("holdfast: failed to write the result");
             return false;
         }
         return true;
     }
 
-    /** What a view prints: as a terminal shows it, or for a file. */
+    /** Renders a view for the terminal or for a file. */
     public static String shown(Terminal screen, Optional<OutputFile> file, Consumer<Terminal> view) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);

@@ -10,7 +10,7 @@ import holdfast.probe.LoginTest;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Each node by the way that its inventory entry names; none to one that the entry describes in a way nobody can use. */
+/** Routes each node to the connector that its inventory entry specifies, and rejects unusable entries. */
 public record RoutingConnector(Connector ssh, Connector local) implements Connector {
 
     @Override

@@ -43,7 +43,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
-/** How a run goes and where its results go: the same for every verb that visits nodes. */
+/** The execution and output options shared by all commands that connect to nodes. */
 public final class RunOptions {
 
     @Mixin
@@ -52,7 +52,7 @@ public final class RunOptions {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "what goes to standard output: console, or a format of --report (default: console)",
+            description = "Output format: console, or any --report format (default: console)",
             converter = Choice.OfOutput.class,
             completionCandidates = Choice.OfOutput.class)
     private Choice.Output format = Choice.Output.CONSOLE;
@@ -61,7 +61,7 @@ public final class RunOptions {
             names = "--report",
             paramLabel = "FORMAT=FILE",
             description =
-                    "also write a report: json, html, junit, sarif, csv, markdown, prometheus, oscal; such as html=fleet.html (repeatable)")
+                    "Also write a report, such as html=fleet.html. Formats: json, html, junit, sarif, csv, markdown, prometheus, oscal (repeatable)")
     List<String> reports = new ArrayList<>();
 
     @Mixin
@@ -70,42 +70,42 @@ public final class RunOptions {
     @Option(
             names = "--fail-on",
             paramLabel = "SEVERITY",
-            description = "low, medium, high or critical: the least severity that makes the exit code 1 (default: low)",
+            description = "Minimum severity that causes exit code 1: low, medium, high or critical (default: low)",
             converter = Choice.OfSeverity.class,
             completionCandidates = Choice.OfSeverity.class)
     public Severity failOn = Severity.LOW;
 
     @Option(
             names = {"-v", "--verbose"},
-            description = "show the evidence of each finding, and what passes")
+            description = "Show evidence and passed checks")
     boolean[] verbosity = new boolean[0];
 
-    @Option(names = "--all", description = "show each check on each node, too, not only what is wrong")
+    @Option(names = "--all", description = "Show every check on every node, not just failures")
     public boolean all;
 
     @Option(
             names = "--series",
             paramLabel = "NAME",
             description =
-                    "what runs share that are compared with each other (default: the inventory's path); for checkouts in different places")
+                    "Name of the series of runs to compare with (default: the inventory path); useful if the path varies")
     @Nullable
     String series;
 
     @Mixin
     public ScreenOptions screen = new ScreenOptions();
 
-    @Option(names = "--called-as", hidden = true, description = "the command line that the last line suggests")
+    @Option(names = "--called-as", hidden = true, description = "Command line to use in the next-step hint")
     @Nullable
     String calledAs;
 
-    /** Where a report goes. */
+    /** A report's format and destination. */
     public record ReportFile(ReportFormat format, Path file) {}
 
-    /** Mistakes that can be told before anything is contacted. */
+    /** Validates the options before any node is contacted. */
     public void validate() {
         if (series != null && !series.matches("[A-Za-z0-9][A-Za-z0-9._/-]{0,99}")) {
             throw new UsageError(
-                    "--series takes a name of letters, digits, dots, dashes and slashes, not '%s'".formatted(series));
+                    "--series must contain only letters, digits, dots, dashes and slashes, not '%s'".formatted(series));
         }
     }
 
@@ -118,12 +118,12 @@ public final class RunOptions {
         format.write(reported, new OutputStreamWriter(screen.out(), StandardCharsets.UTF_8));
     }
 
-    /** The report that goes to standard output; empty where a person reads it. */
+    /** Returns the report format for standard output; empty for console output. */
     public Optional<ReportFormat> printed() {
         return format.report();
     }
 
-    /** The format that the ending of a file's name stands for, where that is certain. */
+    /** Returns the format for a file extension, if it is unambiguous. */
     public static Optional<ReportFormat> formatOf(String ending) {
         return switch (ending) {
             case "htm" -> ReportFormat.of("html");
@@ -133,17 +133,17 @@ public final class RunOptions {
         };
     }
 
-    /** The report files, their directories tried before anything is contacted. */
+    /** Returns the report files, with their directories validated before any node is contacted. */
     public List<ReportFile> files() {
         return reports.stream().map(RunOptions::reportFile).toList();
     }
 
-    /** What the person typed to start holdfast, such as {@code ./holdfast}. */
+    /** Returns how the user invoked holdfast, such as {@code ./holdfast}. */
     public static String program() {
         return System.getProperty("holdfast.program", "holdfast");
     }
 
-    /** The command line that leads on from the result. */
+    /** Returns the command line on which next-step hints are based. */
     public String again(CommandSpec spec) {
         if (calledAs != null) {
             return calledAs;
@@ -154,7 +154,7 @@ public final class RunOptions {
         return words.stream().map(Shell::word).collect(Collectors.joining(" "));
     }
 
-    /** The same, with what it says of the nodes by itself. */
+    /** Returns that command line together with its inventory and connection options. */
     public Typed typed(CommandSpec spec) {
         StringBuilder reach = new StringBuilder();
         ParseResult parsed = spec.commandLine().getParseResult();
@@ -166,7 +166,7 @@ public final class RunOptions {
                 reach.append(' ').append(option.shortestName());
             } else if (reaches) {
                 option.originalStringValues().stream()
-                        // It would be shown once more with every step.
+                        // Do not repeat a secret in every suggested step.
                         .filter(value -> !SECRET.matcher(value).find())
                         .forEach(value -> reach.append(' ')
                                 .append(option.shortestName())
@@ -180,14 +180,14 @@ public final class RunOptions {
     private static final Set<Class<?>> REACHING =
             Set.of(InventoryOptions.class, AnsibleOptions.class, SshOptionGroup.class);
 
-    /** What looks like a secret in a variable. */
+    /** Matches variables that look like secrets. */
     public static final Pattern SECRET =
             Pattern.compile("(pass(word|wd|phrase)?|secret|token)[\"']?\\s*[=:]", Pattern.CASE_INSENSITIVE);
 
     /**
-     * Who runs this, from where, and on what.
+     * Describes who runs the command, from where, and against what.
      *
-     * @param selection the selection of checks as the command line has it; empty for all
+     * @param selection the check selection as arguments; empty for all
      */
     public Run.Context context(InventoryOptions inventory, List<Host> hosts, String selection) {
         return new Run.Context(
@@ -200,7 +200,7 @@ public final class RunOptions {
                 series(inventory, selection));
     }
 
-    /** The same inventory, hosts and checks: only such runs tell a trend. */
+    /** Identifies the inventory, hosts and checks. Only runs that share them form a trend. */
     private String series(InventoryOptions inventory, String selection) {
         return Stream.of(
                         series == null ? String.join(" ", absolute(inventory.sources)) : series,
@@ -210,12 +210,12 @@ public final class RunOptions {
                 .collect(Collectors.joining(" "));
     }
 
-    /** The series of all hosts and checks of the same inventory. */
+    /** Returns the series that covers all hosts and checks of the same inventory. */
     public static String wholeOf(String series) {
         return series.replaceFirst(" (-l|--checks|-t|--skip-tags) .*", "");
     }
 
-    /** The inventory's sources as they can be found from any directory. */
+    /** Returns the inventory sources with absolute paths. */
     public static List<String> absolute(List<String> sources) {
         return sources.stream()
                 .map(source -> !source.contains(",") && Files.exists(Path.of(source))
@@ -224,7 +224,7 @@ public final class RunOptions {
                 .toList();
     }
 
-    /** The directory is tried before the scan, so that no result is lost for a wrong path. */
+    /** Validates the directory before the scan, so that a wrong path does not lose the result. */
     private static ReportFile reportFile(String option) {
         ReportFile named = named(option);
         Path file = named.file();
@@ -233,20 +233,20 @@ public final class RunOptions {
                 || !Files.isDirectory(directory)
                 || !Files.isWritable(directory)
                 || Files.isDirectory(file)) {
-            throw new UsageError("--report: %s cannot be written".formatted(file));
+            throw new UsageError("--report: cannot write to %s".formatted(file));
         }
         return named;
     }
 
-    /** What {@code FORMAT=FILE} says; the file is not looked at. */
+    /** Parses {@code FORMAT=FILE} without accessing the file. */
     public static ReportFile named(String option) {
         int equals = option.indexOf('=');
         if (equals <= 0 || equals == option.length() - 1) {
-            throw new UsageError("--report takes FORMAT=FILE, such as json=scan.json, not '%s'".formatted(option));
+            throw new UsageError("--report expects FORMAT=FILE, such as json=scan.json, not '%s'".formatted(option));
         }
         String label = option.substring(0, equals);
         ReportFormat format = formatOf(label.toLowerCase(Locale.ROOT))
-                .orElseThrow(() -> new UsageError("--report knows %s, not '%s'%s"
+                .orElseThrow(() -> new UsageError("--report supports %s, not '%s'%s"
                         .formatted(
                                 String.join(", ", ReportFormat.labels()),
                                 label,
@@ -254,7 +254,11 @@ public final class RunOptions {
         return new ReportFile(format, Path.of(option.substring(equals + 1)));
     }
 
-    /** @param reported what each format is made from */
+    /**
+     * Writes the report files.
+     *
+     * @param reported supplies the data for each format
+     */
     public static void write(List<ReportFile> files, Function<ReportFormat, Reported> reported) {
         for (ReportFile report : files) {
             try {
@@ -277,7 +281,7 @@ public final class RunOptions {
                         java.nio.file.StandardCopyOption.REPLACE_EXISTING,
                         java.nio.file.StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException | UncheckedIOException e) {
-                throw new UsageError("the report %s could not be written: %s".formatted(report.file(), e));
+                throw new UsageError("failed to write report %s: %s".formatted(report.file(), e));
             }
         }
     }

@@ -4,7 +4,7 @@ import holdfast.cli.console.Terminal;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What a person wants to see of a verb's work. */
+/** The options for colors and progress output. */
 public final class ScreenOptions {
 
     @Mixin
@@ -12,10 +12,10 @@ public final class ScreenOptions {
 
     @Option(
             names = {"-q", "--quiet"},
-            description = "no progress and no notes on standard error")
+            description = "Suppress progress and notes on standard error")
     public boolean quiet;
 
-    /** The terminal as these options want it. */
+    /** Applies these options to the terminal. */
     public Terminal on(Terminal terminal) {
         return colours.off ? terminal.withoutColour() : terminal;
     }

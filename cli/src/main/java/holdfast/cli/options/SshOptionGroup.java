@@ -39,7 +39,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How to get into the nodes: Ansible's options, and OpenSSH's configuration behind them. */
+/** The connection options. They follow Ansible's and fall back to the OpenSSH configuration. */
 public final class SshOptionGroup {
 
     private static final int TIMEOUT = 10;
@@ -47,49 +47,49 @@ public final class SshOptionGroup {
     @Option(
             names = {"-u", "--user"},
             paramLabel = "USER",
-            description = "log in as USER where the inventory names nobody")
+            description = "Log in as USER, unless set in the inventory")
     public @Nullable String user;
 
     @Option(
             names = {"-p", "--port"},
             paramLabel = "PORT",
-            description = "log in at PORT where the inventory names none")
+            description = "SSH port, unless set in the inventory")
     private @Nullable Integer port;
 
     @Option(
             names = {"-b", "--become"},
-            description = "become root with sudo after the login")
+            description = "Become root with sudo after logging in")
     public boolean become;
 
     @Option(
             names = {"-K", "--ask-become-pass"},
-            description = "ask once for sudo's password (implies -b)")
+            description = "Prompt once for the sudo password (implies -b)")
     public boolean askBecomePassword;
 
     @Option(
             names = {"-k", "--ask-pass"},
-            description = "ask for the login password; without it only keys are tried")
+            description = "Prompt for the SSH password (default: keys only)")
     public boolean askPassword;
 
     @Option(
             names = {"--private-key", "--key-file"},
             paramLabel = "FILE",
-            description = "offer this key only, where the inventory names none")
+            description = "Use only this private key, unless the inventory sets one")
     public @Nullable Path privateKey;
 
     @Option(
             names = {"-F", "--ssh-config"},
             paramLabel = "FILE",
-            description = "ssh configuration instead of ~/.ssh/config")
+            description = "SSH configuration file to use instead of ~/.ssh/config")
     private @Nullable Path sshConfig;
 
-    /** Whether a recorded command line has its say, which counts more than today's settings. */
+    /** Whether recorded options were applied. They take precedence over the current settings. */
     private boolean recorded;
 
     @Option(
             names = "--host-keys",
             paramLabel = "strict|accept-new",
-            description = "what to do with an unknown host key (default: strict); a changed one is always refused",
+            description = "How to handle unknown host keys (default: strict); changed keys are always rejected",
             converter = Choice.OfHostKeys.class,
             completionCandidates = Choice.OfHostKeys.class)
     HostKeys hostKeys = HostKeys.STRICT;
@@ -98,7 +98,7 @@ public final class SshOptionGroup {
             names = {"-T", "--timeout"},
             paramLabel = "SECONDS",
             description =
-                    "for connecting; resolving gets half of it, the login twice as much (default: ${DEFAULT-VALUE})")
+                    "Connection timeout; name resolution gets half as long, login twice as long (default: ${DEFAULT-VALUE})")
     int timeout = TIMEOUT;
 
     private final Environment environment;
@@ -116,10 +116,10 @@ public final class SshOptionGroup {
     }
 
     /**
-     * The hosts with the ways into them.
+     * Returns the hosts with their connection parameters.
      *
-     * @param notices told what the inventory overrules of this command line
-     * @param facts told who logs in because of Ansible's configuration
+     * @param notices receives the options that the inventory overrides
+     * @param facts receives the connection parameters taken from Ansible's configuration
      */
     public List<Assignment> assignments(List<Host> hosts, Consumer<String> notices, Consumer<String> facts) {
         Login login = login();
@@ -158,7 +158,7 @@ public final class SshOptionGroup {
         return assignments;
     }
 
-    /** Who logs in by what stands neither on the command line nor in the inventory is told by the file that says so. */
+    /** Reports connection parameters that come from Ansible's configuration, and the file that sets them. */
     private static void configured(List<Host> hosts, Login login, Consumer<String> notices) {
         Set<String> said = new LinkedHashSet<>();
         Set<String> sources = new LinkedHashSet<>();
@@ -166,16 +166,16 @@ public final class SshOptionGroup {
             AnsibleConfig ansible = host.ansible();
             int before = said.size();
             if (host.access().user().or(login::user).isEmpty()) {
-                ansible.remoteUser().ifPresent(user -> said.add("the login is " + user));
+                ansible.remoteUser().ifPresent(user -> said.add("user " + user));
             }
             if (host.access().port().isEmpty() && login.port().isEmpty()) {
-                ansible.remotePort().ifPresent(port -> said.add("the port is " + port));
+                ansible.remotePort().ifPresent(port -> said.add("port " + port));
             }
             if (host.access().privateKey().or(login::privateKey).isEmpty()) {
-                ansible.privateKey().ifPresent(key -> said.add("the key is " + key));
+                ansible.privateKey().ifPresent(key -> said.add("key " + key));
             }
             if (ansible.become() && host.access().become().isEmpty() && !login.become()) {
-                said.add("root is reached with sudo"
+                said.add("sudo to become root"
                         + ansible.otherBecome()
                                 .map(other -> " (%s is not supported)".formatted(other))
                                 .orElse(""));
@@ -185,12 +185,16 @@ public final class SshOptionGroup {
             }
         }
         if (!said.isEmpty()) {
-            notices.accept("%s, as %s says; --no-ansible-config ignores it"
+            notices.accept("using %s from %s; use --no-ansible-config to ignore it"
                     .formatted(String.join(", ", said), String.join(", ", sources)));
         }
     }
 
-    /** @param option as it was typed */
+    /**
+     * Reports an option that the inventory overrides.
+     *
+     * @param option the option as typed
+     */
     private static void overruled(
             String option,
             String variable,
@@ -209,20 +213,20 @@ public final class SshOptionGroup {
                 .toList();
         if (!others.isEmpty()) {
             Host first = others.get(0);
-            notices.accept("%s is not used for %s%s: the inventory says %s there; -e %s=%s outranks it"
+            notices.accept("%s is ignored for %s%s because the inventory sets %s; to override it, use -e %s=%s"
                     .formatted(
                             option,
                             first.name(),
                             Plural.more(others.size(), 1),
                             first.access().isSecret(variable)
-                                    ? "something else"
+                                    ? "a different value"
                                     : inventory.apply(first).orElse(""),
                             variable,
                             Shell.word(given.get())));
         }
     }
 
-    /** Takes over what the command line leaves open. */
+    /** Copies the options that the command line does not set. */
     public void unlessGiven(SshOptionGroup other) {
         user = user == null ? other.user : user;
         port = port == null ? other.port : port;
@@ -235,30 +239,30 @@ public final class SshOptionGroup {
         timeout = timeout == TIMEOUT ? other.timeout : timeout;
     }
 
-    /** Relative paths were typed in this directory. */
+    /** Resolves relative paths against this directory. */
     public void startedIn(Path directory) {
         privateKey = privateKey == null ? null : directory.resolve(privateKey);
         sshConfig = sshConfig == null ? null : directory.resolve(sshConfig);
     }
 
-    /** The configuration that takes the place of the user's own: the option's, else the settings'. */
+    /** Returns the SSH configuration file from the option or the settings, which replaces the user's own. */
     public Optional<Path> configuration() {
         return Optional.ofNullable(sshConfig)
                 .or(() -> recorded ? Optional.empty() : Settings.ofProcess().file(Key.SSH_CONFIG));
     }
 
-    /** Mistakes that can be told before anything is contacted. */
+    /** Validates the options before any node is contacted. */
     public void validate() {
         if (timeout < 1 || timeout > 600) {
-            throw new UsageError("--timeout takes 1 to 600 seconds, not " + timeout);
+            throw new UsageError("--timeout must be 1 to 600 seconds, not " + timeout);
         }
         if (port != null && (port < 1 || port > 65_535)) {
-            throw new UsageError("--port takes 1 to 65535, not " + port);
+            throw new UsageError("--port must be 1 to 65535, not " + port);
         }
         requireReadable("--private-key", privateKey);
         requireReadable("--ssh-config", configuration().orElse(null));
         if (user != null && !user.matches("[A-Za-z0-9_][A-Za-z0-9_.@\\\\-]{0,63}")) {
-            throw new UsageError("--user: '" + user + "' is not a user name");
+            throw new UsageError("--user: '" + user + "' is not a valid user name");
         }
     }
 
@@ -267,11 +271,11 @@ public final class SshOptionGroup {
             return;
         }
         if (!Files.exists(file)) {
-            throw new UsageError("%s: there is no file %s".formatted(option, file));
+            throw new UsageError("%s: %s does not exist".formatted(option, file));
         }
-        // As with ssh, /dev/null is a way to say none.
+        // As with ssh, /dev/null means none.
         if (!(Files.isRegularFile(file) || file.equals(Path.of("/dev/null"))) || !Files.isReadable(file)) {
-            throw new UsageError("%s: %s cannot be read: check its owner and mode".formatted(option, file));
+            throw new UsageError("%s: cannot read %s; check its owner and permissions".formatted(option, file));
         }
     }
 
@@ -289,7 +293,7 @@ public final class SshOptionGroup {
         return Optional.of(secret);
     }
 
-    /** The options as a command line has them, with files that can be found from any directory. */
+    /** Returns the options as arguments with absolute paths. */
     public List<String> words() {
         List<String> words = new ArrayList<>();
         if (user != null) {
@@ -348,7 +352,7 @@ public final class SshOptionGroup {
         return on(hosts, notices, timeouts(), work);
     }
 
-    /** The same with a shorter limit for logins, for commands that are used when nodes hang. */
+    /** Like {@code on}, with a shorter login timeout, for commands that are used when nodes hang. */
     public <T> T urgentlyOn(List<Host> hosts, Notices notices, Work<T> work) throws InterruptedException {
         return on(hosts, notices, timeouts().hasty(), work);
     }
@@ -386,7 +390,7 @@ public final class SshOptionGroup {
         return new Prompter() {
             @Override
             public Secret password(String login) throws IOException {
-                return ask("password of " + login);
+                return ask("password for " + login);
             }
 
             @Override
@@ -394,12 +398,12 @@ public final class SshOptionGroup {
                 Optional<Secret> credential = Credentials.ofProcess().secret(Credentials.PASSPHRASE);
                 if (credential.isPresent()) {
                     if (attempt > 1) {
-                        throw new IOException(
-                                "the credential %s does not open %s".formatted(Credentials.PASSPHRASE, keyFile));
+                        throw new IOException("systemd credential %s is not the passphrase for %s"
+                                .formatted(Credentials.PASSPHRASE, keyFile));
                     }
                     return credential.get();
                 }
-                return ask((attempt > 1 ? "wrong; again, the " : "") + "passphrase of " + keyFile);
+                return ask("passphrase for " + keyFile + (attempt > 1 ? " (incorrect, try again)" : ""));
             }
 
             private Secret ask(String what) throws IOException {

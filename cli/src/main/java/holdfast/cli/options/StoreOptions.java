@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where the history of runs is kept. */
+/** The location of the history database. */
 public final class StoreOptions {
 
     private static final String NONE = "none";
@@ -23,8 +23,7 @@ public final class StoreOptions {
             names = "--store",
             paramLabel = "FILE|URL",
             description = {
-                "the history of runs: a file, jdbc:postgresql://HOST/DATABASE, or none (default: $HOLDFAST_STORE, "
-                        + "or history.db beside the journals)"
+                "History database: a file, jdbc:postgresql://HOST/DATABASE, or none (default: $HOLDFAST_STORE, or history.db in the state directory)"
             })
     @Nullable
     private String store;
@@ -36,59 +35,59 @@ public final class StoreOptions {
     }
 
     /**
-     * Where it is.
+     * Returns the database address.
      *
-     * @throws UsageError when that cannot be told
+     * @throws UsageError if it cannot be determined
      */
     public StoreAddress address() {
         String chosen = chosen();
         if (none()) {
-            throw new UsageError("--store none: there is nothing to read");
+            throw new UsageError("cannot read the history with --store none");
         }
         try {
             return StoreAddress.of(
                     chosen.isEmpty() ? environment.state().resolve("history.db").toString() : chosen);
         } catch (StoreException e) {
             throw new UsageError(
-                    (store != null ? "--store" : setting().map(Setting::source).orElse("the history")) + ": "
+                    (store != null ? "--store" : setting().map(Setting::source).orElse("history database")) + ": "
                             + e.why());
         }
     }
 
     /**
-     * Opens it; it is made when it is not there.
+     * Opens the database, creating it if necessary.
      *
-     * @throws StoreException when that cannot be done
+     * @throws StoreException if that fails
      */
     public Store open() throws StoreException {
         return Store.open(address(), environment.state());
     }
 
     /**
-     * Opens it to read; empty where there is none yet.
+     * Opens the database for reading; empty if it does not exist yet.
      *
-     * @throws StoreException when it cannot be opened
+     * @throws StoreException if it cannot be opened
      */
     public Optional<Store> existing() throws StoreException {
         return address().exists() ? Optional.of(open()) : Optional.empty();
     }
 
-    /** Whether runs are to be kept nowhere. */
+    /** Whether the history is disabled. */
     public boolean none() {
         return chosen().equals(NONE);
     }
 
-    /** Whether somebody chose a store. */
+    /** Whether the database was specified explicitly. */
     public boolean named() {
         return !chosen().isEmpty();
     }
 
-    /** The option as a command line has it; empty where it was not given. */
+    /** Returns the option as arguments; empty if it was not given. */
     public List<String> words() {
         return store == null ? List.of() : List.of("--store", store);
     }
 
-    /** The same as a shell takes it, to be put behind a command that is advised. */
+    /** Returns the shell-quoted option, to append to a suggested command. */
     public String typed() {
         return store == null ? "" : " --store " + Shell.word(store);
     }

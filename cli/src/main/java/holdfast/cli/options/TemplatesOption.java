@@ -10,46 +10,47 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option that puts a user's own templates in the place of ours. */
+/** The option that overrides built-in templates. */
 public final class TemplatesOption {
 
     @Option(
             names = "--templates",
             paramLabel = "DIR",
-            description = "your own templates: DIR/sshd/root-login.conf.ftl replaces the one that is built in")
+            description =
+                    "Directory of custom templates; for example, DIR/sshd/root-login.conf.ftl overrides the built-in one")
     private @Nullable Path directory;
 
-    /** Whether a recorded command line has its say, which counts more than today's settings. */
+    /** Whether recorded options were applied. They take precedence over the current settings. */
     private boolean recorded;
 
-    /** Takes over what the command line leaves open. */
+    /** Copies the option if the command line does not set it. */
     public void unlessGiven(TemplatesOption other) {
         directory = directory == null ? other.directory : directory;
         recorded = true;
     }
 
-    /** A relative path was typed in this directory. */
+    /** Resolves a relative path against this directory. */
     public void startedIn(Path start) {
         directory = directory == null ? null : start.resolve(directory);
     }
 
-    /** As a command line has it, for any directory. */
+    /** Returns the option as arguments with an absolute path. */
     public List<String> words() {
         return chosen().map(found -> List.of(
                         "--templates", found.toAbsolutePath().normalize().toString()))
                 .orElse(List.of());
     }
 
-    /** The option's, else the settings'. */
+    /** Returns the option's value, or else the configured one. */
     private Optional<Path> chosen() {
         return Optional.ofNullable(directory)
                 .or(() -> recorded ? Optional.empty() : Settings.ofProcess().file(Key.TEMPLATES));
     }
 
     /**
-     * The templates, checked as far as it can be done without values.
+     * Loads the templates and validates them as far as possible without values.
      *
-     * @throws holdfast.problem.ProblemsException with every mistake in the user's directory
+     * @throws holdfast.problem.ProblemsException with all errors in the custom directory
      */
     public Templates load() {
         return TemplatesIndex.load(chosen());

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 
-/** A time as options take it: a number of seconds, or with s, m, h or d. */
+/** Parses a duration: a number of seconds, or a number followed by s, m, h or d. */
 public class Time implements ITypeConverter<Duration> {
 
     private static final Pattern TIME = Pattern.compile("(\\d{1,7})(s|m|min|h|d)?");
@@ -15,7 +15,7 @@ public class Time implements ITypeConverter<Duration> {
     public Duration convert(String value) {
         Matcher matcher = TIME.matcher(value);
         if (!matcher.matches()) {
-            throw new Expected("a time such as 90s, 30m or 2h", value, "");
+            throw new Expected("a duration such as 90s, 30m or 2h", value, "");
         }
         long number = Long.parseLong(matcher.group(1));
         return switch (String.valueOf(matcher.group(2))) {
@@ -26,7 +26,7 @@ public class Time implements ITypeConverter<Duration> {
         };
     }
 
-    /** For something that a person waits for. */
+    /** A duration to wait, of at most 24 hours. */
     public static final class OfWaiting extends Time {
 
         private static final Duration LONGEST = Duration.ofHours(24);
@@ -35,7 +35,7 @@ public class Time implements ITypeConverter<Duration> {
         public Duration convert(String value) {
             Duration time = super.convert(value);
             if (time.compareTo(LONGEST) > 0) {
-                throw new Expected("a time of at most 24h, such as 90s, 10m or 2h", value, "");
+                throw new Expected("a duration of at most 24h, such as 90s, 10m or 2h", value, "");
             }
             return time;
         }
