@@ -43,38 +43,41 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A cluster's access files, with what the checks say alike. {@code /etc/pve} is replicated, so one quorate member's word is
- * enough; what most members say is judged where they disagree, and {@code access.consistency} tells that they do.
+ * A cluster's access configuration, with helpers that the access checks share. {@code /etc/pve} is replicated, so one
+ * quorate member is enough. If members disagree, the majority's files are evaluated and {@code access.consistency}
+ * reports the difference.
  */
 final class Access {
 
-    /** So many violations stand in a sentence. */
+    /** The maximum number of violations named in a message. */
     private static final int NAMED = 10;
 
-    /** So many stand in the evidence: a report keeps a few lines more for what was not read. */
+    /**
+     * The maximum number of violations in the evidence. Reports retain a few more lines, for what could not be read.
+     */
     private static final int SHOWN = 36;
 
-    /** So many commands are advised. */
+    /** The maximum number of commands in the advice. */
     private static final int COMMANDS = 12;
 
-    /** No command that is meant to be typed has more characters. */
+    /** The maximum length of a suggested command. */
     private static final int LONGEST = 10_000;
 
-    /** Ten thousand users and two thousand guests: some seconds. */
+    /** The limit on permission lookups. Ten thousand users and two thousand guests take a few seconds. */
     private static final long ANSWERS = 20_000_000;
 
     private static final long DAY = 86_400;
 
-    /** The end of the year 9999: what lies behind it has no date that anybody could read. */
+    /** The end of the year 9999. Later times have no readable date. */
     private static final long LAST = 253_402_300_799L;
 
     /**
-     * What one member was asked.
+     * The data collected from one member.
      *
-     * @param now the time of the visit
-     * @param log who used its API, where that was asked
-     * @param memory who used the API of its cluster by earlier scans
-     * @param certificates its certificates, where they were asked
+     * @param now the time of collection
+     * @param log its API access log, if requested
+     * @param memory the cluster's API usage according to earlier scans
+     * @param certificates its certificates, if requested
      */
     record Facts(
             AccessFiles files,
@@ -84,7 +87,7 @@ final class Access {
             Memory memory,
             Reading<Certificates> certificates) {}
 
-    /** The files alone: no certificate and no log can hold up what they say. */
+    /** Reads only the files, so that slow certificate or log probes cannot delay the result. */
     static final Probe<Facts> FILES = Probe.both(
             ExpectedLines.of(AccessFiles.PROBE, "access.files", AccessFiles.LINES),
             Probe.both(Membership.PROBE, new Probe.Now(), Visit::new),
@@ -92,25 +95,25 @@ final class Access {
                     files,
                     visit.membership(),
                     visit.now(),
-                    Reading.unknown("the access log was not asked for"),
+                    Reading.unknown("the access log was not collected"),
                     Memory.NONE,
-                    Reading.unknown("certificates were not asked for")));
+                    Reading.unknown("certificates were not collected")));
 
-    /** The same, for checks of second factors. */
+    /** Like {@link #FILES}, for checks of two-factor authentication. */
     static final Probe<Facts> FILES_AND_FACTORS = withFactors(FILES);
 
     static Probe<Facts> withFactors(Probe<Facts> files) {
         return ExpectedLines.of(files, "access.files", Map.of("factors", SecondFactors.LINES));
     }
 
-    /** The files, and what 8006 serves. */
+    /** Reads the files and the certificates served on port 8006. */
     static final Probe<Facts> FILES_AND_CERTIFICATES = Probe.both(
             FILES,
             Probe.attempt(Certificates.PROBE),
             (facts, certificates) -> new Facts(
                     facts.files(), facts.membership(), facts.now(), facts.log(), facts.memory(), certificates));
 
-    /** The files, and who used the API of each member. */
+    /** Reads the files and each member's API access log. */
     static final Probe<Facts> FILES_AND_LOG = withLog(FILES);
 
     private static final Probe<Facts> ALL = withLog(FILES_AND_CERTIFICATES);
@@ -142,12 +145,12 @@ final class Access {
         this.permissions = new Permissions(cluster.files().config());
     }
 
-    /** The files; where the policy has lists for some clusters, also what tells which cluster this is. */
+    /** Reads the files and, if the policy has per-cluster access lists, what identifies the cluster. */
     static Probe<Facts> withList(Policy policy) {
         return hasLists(policy) ? FILES_AND_CERTIFICATES : FILES;
     }
 
-    /** The same, and who used the API. */
+    /** Like {@link #withList}, but also reads the API access log. */
     static Probe<Facts> withListAndLog(Policy policy) {
         return hasLists(policy) ? ALL : FILES_AND_LOG;
     }
@@ -156,7 +159,7 @@ final class Access {
         return policy.access().lists().stream().anyMatch(list -> list.cluster().isPresent());
     }
 
-    /** Asks the question of what most members say; nobody's word, or a word that may be old, is no pass. */
+    /** Evaluates the majority's files. Missing or possibly stale data never passes. */
     static Verdict judge(List<Member<Facts>> members, Function<Access, Verdict> question) {
         Map<String, Reading<ClusterAccess.OfMember>> parts = new LinkedHashMap<>();
         Map<String, Facts> known = new LinkedHashMap<>();
@@ -196,7 +199,7 @@ final class Access {
         };
     }
 
-    /** The same with commands that name everybody as Proxmox VE does. */
+    /** Rewrites the suggested commands to spell user names as Proxmox VE does. */
     private Verdict.Fail typed(Verdict.Fail fail) {
         Map<String, String> names = config().ownNames();
         List<String> steps = fail.advice().stream()
@@ -207,13 +210,13 @@ final class Access {
                 .orElseGet(() -> fail.advice(steps.toArray(String[]::new)));
     }
 
-    /** Why what is said may be out of date: a member without quorum shows the files as they were when it lost it. */
+    /** Returns why the data may be stale. A member without quorum has the files from when it lost quorum. */
     private Optional<String> doubt() {
         List<String> why = new ArrayList<>();
         for (String node : cluster.consistentMembers()) {
             switch (of(node).membership().members()) {
                 case Reading.Unknown<Membership.Members>(var reason) ->
-                    why.add("whether %s is quorate cannot be told (%s)".formatted(node, reason));
+                    why.add("the quorum state of %s is unknown (%s)".formatted(node, reason));
                 case Reading.Known<Membership.Members>(var members)
                 when members.quorate()
                         || (members.clusterName().isEmpty()
@@ -223,30 +226,28 @@ final class Access {
                 case Reading.Known<Membership.Members>(var members) -> why.add("%s has no quorum".formatted(node));
             }
         }
-        return Optional.of(
-                "nothing is wrong in what was read, but it may be out of date: %s".formatted(String.join("; ", why)));
+        return Optional.of("no problem was found, but the data may be stale: %s".formatted(String.join("; ", why)));
     }
 
     private Facts of(String node) {
         return java.util.Objects.requireNonNull(facts.get(node), node);
     }
 
-    /** What the operator should know of the members that did not say the same. */
+    /** Notes on members that could not be queried or have different files. */
     private List<String> remarks() {
         List<String> remarks = new ArrayList<>();
         cluster.silent()
-                .forEach((node, why) ->
-                        remarks.add("%s could not be asked (%s), and /etc/pve is the same on all quorate members"
-                                .formatted(node, why)));
+                .forEach((node, why) -> remarks.add(
+                        "%s could not be queried (%s), but all quorate members share /etc/pve".formatted(node, why)));
         cluster.others()
                 .forEach((node, different) -> remarks.add(
-                        "%s shows another %s: see access.consistency".formatted(node, String.join(", ", different))));
+                        "%s has a different %s: see access.consistency".formatted(node, String.join(", ", different))));
         return remarks;
     }
 
     /**
-     * A question that looks at every user in every place: it is not asked of a file that somebody has blown up until the
-     * answer would take minutes.
+     * Evaluates a check that examines every user on every path. The result is unknown if user.cfg is so large that this
+     * would take minutes.
      */
     static Verdict judgeEverywhere(List<Member<Facts>> members, Function<Access, Verdict> question) {
         return judge(members, access -> {
@@ -254,13 +255,13 @@ final class Access {
                     + access.config().tokens().size();
             return access.isTooMuch(users)
                     ? Verdict.unknown(
-                            "%d users and tokens and %d paths are more than is looked through",
+                            "user.cfg is too large to evaluate: %d users and tokens, %d paths",
                             users, access.places().size())
                     : question.apply(access);
         });
     }
 
-    // ------------------------------------------------------------------ what was read
+    // ------------------------------------------------------------------ collected data
 
     ClusterAccess cluster() {
         return cluster;
@@ -278,7 +279,7 @@ final class Access {
         return permissions;
     }
 
-    /** The same cluster, were its user.cfg another one. */
+    /** Returns the same cluster with a different user.cfg. */
     Access with(UserConfig config) {
         return new Access(
                 new ClusterAccess(
@@ -290,17 +291,17 @@ final class Access {
                 facts);
     }
 
-    /** Seconds since 1970 when the member was visited whose word is judged. */
+    /** The collection time of the evaluated member, in seconds since 1970. */
     long now() {
         return of(cluster.consistentMembers().get(0)).now().getEpochSecond();
     }
 
-    /** What each member told, by its name in the inventory. */
+    /** The data of each member, by inventory name. */
     Map<String, Facts> facts() {
         return facts;
     }
 
-    /** The access list for this cluster; unknown where the policy has some and it cannot be told which is meant. */
+    /** The access list for this cluster; unknown if the policy has lists but the matching one cannot be determined. */
     Reading<Optional<AccessList>> list(Policy policy) {
         Facts reference = of(cluster.consistentMembers().get(0));
         List<AccessList> lists = policy.access().lists();
@@ -311,12 +312,12 @@ final class Access {
                                 list.cluster().filter(cluster.names()::contains).isPresent())
                 && reference.certificates().then(Certificates::authority)
                         instanceof Reading.Unknown<Certificates.Certificate>(var why)) {
-            return Reading.unknown("which access list is this cluster's cannot be told: %s", why);
+            return Reading.unknown("cannot determine which access list applies to this cluster: %s", why);
         }
         return Reading.known(policy.access().list(cluster.names()));
     }
 
-    /** Every member's log as one, where each member of the cluster told its own. */
+    /** The merged access logs of all members; unknown if any is missing. */
     Reading<AccessLog> log() {
         List<AccessLog> logs = new ArrayList<>();
         List<String> missing = new ArrayList<>();
@@ -333,20 +334,20 @@ final class Access {
         cluster.silent().forEach((node, why) -> missing.add("%s (%s)".formatted(node, why)));
         wanted.removeAll(asked);
         if (cluster.silent().isEmpty()) {
-            wanted.forEach(node -> missing.add(node + " (it was not asked, or did not answer)"));
+            wanted.forEach(node -> missing.add(node + " (not selected or unreachable)"));
         }
         if (!missing.isEmpty()) {
             return Reading.unknown("the access log of %s could not be read", String.join(", ", missing));
         }
         AccessLog all = AccessLog.together(logs);
         return all.cut()
-                ? Reading.unknown("the access log has more users and addresses than are counted")
+                ? Reading.unknown("the access log has too many users and addresses to evaluate")
                 : Reading.known(all);
     }
 
     /**
-     * What is said where nothing is wrong in the logs that were read, and they are not all: nothing where the others
-     * were not selected, or are told to be unknown themselves.
+     * The result when the available logs show no problem but some are missing. It is not applicable if the other
+     * members were not selected or are reported as unknown themselves.
      */
     Verdict unknown(String why) {
         boolean chosen = cluster.silent().isEmpty()
@@ -355,7 +356,7 @@ final class Access {
         return chosen ? Verdict.notApplicable("%s", why) : Verdict.unknown("%s", why);
     }
 
-    /** The logs that were read, as one; it may lack members. */
+    /** The merged logs that could be read; members may be missing. */
     AccessLog readLogs() {
         return AccessLog.together(facts.values().stream()
                 .flatMap(one -> one.log() instanceof Reading.Known<AccessLog>(var log)
@@ -364,12 +365,12 @@ final class Access {
                 .toList());
     }
 
-    /** Who used the API when, by every member's log and by earlier scans. */
+    /** API usage according to all members' logs and earlier scans. */
     Reading<Memory> uses() {
         return log().then(log -> Reading.known(uses(log, /* complete= */ true)));
     }
 
-    /** The same by the logs that were read; it may lack members. */
+    /** Like {@link #uses}, but from the logs that could be read; members may be missing. */
     Memory readUses() {
         return uses(readLogs(), log() instanceof Reading.Known<AccessLog>);
     }
@@ -381,12 +382,12 @@ final class Access {
                 .after(of(cluster.consistentMembers().get(0)).memory());
     }
 
-    /** The day of the visit, UTC. */
+    /** The day of collection, in UTC. */
     LocalDate today() {
         return LocalDate.ofEpochDay(Math.floorDiv(now(), DAY));
     }
 
-    /** Whether calls from there come from a member, or stay on one: members pass on what is asked of another. */
+    /** Whether the address is a loopback address or a member's. Members forward requests to each other. */
     boolean isOwn(String address) {
         return Cidr.parse(address).filter(Cidr::isLoopback).isPresent()
                 || facts.values().stream()
@@ -394,7 +395,7 @@ final class Access {
                                 .anyMatch(addresses -> addresses.contains(address)));
     }
 
-    /** The names of the cluster's nodes; empty where no member knows them. */
+    /** The names of the cluster's nodes; empty if no member knows them. */
     Set<String> nodes() {
         Set<String> nodes = new TreeSet<>();
         facts.values().forEach(one -> {
@@ -405,7 +406,7 @@ final class Access {
         return nodes;
     }
 
-    /** Every path that an entry, a pool, a guest or a storage gives a meaning to. */
+    /** All paths of ACL entries, pools, guests and storages. */
     SortedSet<String> places() {
         SortedSet<String> places = new TreeSet<>(permissions.listedPaths());
         config().pools().values().forEach(pool -> places.add(pool.path()));
@@ -418,21 +419,21 @@ final class Access {
         return places;
     }
 
-    // ------------------------------------------------------------------ who is who
+    // ------------------------------------------------------------------ users and tokens
 
-    /** Tokens that are not expired. */
+    /** The tokens that have not expired. */
     List<Token> liveTokens() {
         return config().tokens().values().stream()
                 .filter(token -> !token.isExpired(now()))
                 .toList();
     }
 
-    /** Whether it can give itself every right by what it has on {@code /}. */
+    /** Whether the subject's permissions on {@code /} let it obtain all privileges. */
     boolean isAdministrative(Principal subject) {
         return permissions.isAdministrator(subject);
     }
 
-    /** Whether the policy names it as an administrator, itself or by a group that it is in. */
+    /** Whether the policy lists the subject as an administrator, directly or through a group. */
     boolean isListed(Principal subject, Policy policy) {
         List<String> administrators = policy.access().administrators();
         return subject.equals(Principal.user(UserConfig.ROOT))
@@ -442,7 +443,9 @@ final class Access {
                                 .anyMatch(group -> administrators.contains("@" + group.name())));
     }
 
-    /** Whether somebody can log in as the user with a password, as far as the files tell; unknown passwords count. */
+    /**
+     * Whether the user can log in with a password, according to the files. If unknown, a password is assumed to exist.
+     */
     boolean canLogIn(User user) {
         Optional<Realm> realm = files().realm(user.realm());
         if (!user.isActive(now()) || realm.isEmpty() || realm.get().type().equals("openid") || isStranger(user)) {
@@ -453,23 +456,26 @@ final class Access {
                 || known.contains(user.id());
     }
 
-    /** What has to hold besides before a user is switched off: his tokens stop with him. */
+    /** An extra condition for advice to disable a user, because that also disables the user's tokens. */
     String tokensToo(User user) {
         List<String> tokens = liveTokens().stream()
                 .filter(token -> token.user().equals(user.id()))
                 .map(Token::name)
                 .toList();
-        return tokens.isEmpty() ? "" : ", and nothing uses its tokens any more (%s)".formatted(names(tokens));
+        return tokens.isEmpty() ? "" : " and its tokens (%s) are no longer needed".formatted(names(tokens));
     }
 
-    /** Whether he is a user of the realm pam whom no member's Linux knows: there is no password to ask for. */
+    /** Whether this is a pam user without a Linux account on any member, and therefore without a password. */
     private boolean isStranger(User user) {
         return facts.values().stream()
                 .allMatch(one -> one.files().strangers() instanceof Reading.Known<SortedSet<String>>(var strangers)
                         && strangers.contains(user.id()));
     }
 
-    /** Whether anybody may do everything and can use it: {@code root@pam}, where it is not switched off, or somebody else. */
+    /**
+     * Whether a usable administrator account exists: an active {@code root@pam}, or another administrator who can log
+     * in.
+     */
     boolean hasAdministrator() {
         return config().user(UserConfig.ROOT)
                         .filter(root -> root.isActive(now()))
@@ -478,12 +484,12 @@ final class Access {
                         .anyMatch(user -> isAdministrative(Principal.user(user.id())) && canLogIn(user));
     }
 
-    /** Whether so many users and tokens in every place are more than is looked through. */
+    /** Whether evaluating this many users and tokens on every path would exceed the lookup limit. */
     boolean isTooMuch(long users) {
         return users * places().size() > ANSWERS;
     }
 
-    // ------------------------------------------------------------------ words
+    // ------------------------------------------------------------------ messages
 
     /**
      * Somebody or something that a finding is about.
@@ -508,7 +514,7 @@ final class Access {
         return new Violation(fault, name, evidence, List.of(advice), Optional.empty());
     }
 
-    /** A failure that names its violations; it ranks as the worst of them, where they rank by themselves. */
+    /** Builds a failure that names its violations. If all of them have a severity, the highest applies. */
     static Verdict.Fail failFor(String sentence, List<Violation> violations) {
         String names = names(violations.stream().map(Violation::name).toList());
         Set<String> commands = new LinkedHashSet<>();
@@ -516,7 +522,7 @@ final class Access {
                 violation -> violation.advice().stream().map(Access::bounded).forEach(commands::add));
         List<String> advice = new ArrayList<>(commands.stream().limit(COMMANDS).toList());
         if (commands.size() > COMMANDS) {
-            advice.add("and %d more of the kind".formatted(commands.size() - COMMANDS));
+            advice.add("and %d more similar steps".formatted(commands.size() - COMMANDS));
         }
         Verdict.Fail fail = Verdict.fail("%s: %s", sentence, names)
                 .actual(names)
@@ -543,7 +549,10 @@ final class Access {
         return compared;
     }
 
-    /** A file may have names of a megabyte; a command is whole, or is none. */
+    /**
+     * Names in the file can be a megabyte long. An overlong command is cut so short that it cannot be mistaken for a
+     * complete one.
+     */
     private static String bounded(String advice) {
         return advice.length() <= LONGEST
                 ? advice
@@ -559,12 +568,12 @@ final class Access {
         return some;
     }
 
-    /** Some names, and how many more there are. */
+    /** Lists the first names and counts the rest. */
     static String names(List<String> all) {
         return some(all.stream().map(Access::name));
     }
 
-    /** The same with the line of user.cfg that each stands in. */
+    /** Like {@link #names}, with the line of user.cfg for each name. */
     static String withLines(Map<String, Integer> all) {
         return some(all.entrySet().stream().map(one -> "%s (line %s)".formatted(name(one.getKey()), one.getValue())));
     }
@@ -578,18 +587,17 @@ final class Access {
     }
 
     static String line(int number, String text) {
-        // Somebody else's line above moves it.
         return number == 0 ? text : "user.cfg line %s: %s".formatted(number, text);
     }
 
-    /** The day of a moment, UTC. */
+    /** Formats a time as a UTC date. */
     static String day(long epoch) {
         return epoch > LAST
-                ? "a day after the year 9999"
+                ? "a date after the year 9999"
                 : Instant.ofEpochSecond(epoch).toString().substring(0, 10);
     }
 
-    /** Whole days from one moment to another, rounded down. */
+    /** The number of full days between two times, rounded down. */
     static long days(long from, long to) {
         return Math.floorDiv(to - from, DAY);
     }

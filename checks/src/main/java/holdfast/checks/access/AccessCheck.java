@@ -4,10 +4,10 @@ import holdfast.check.Check;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 
-/** A question about users, tokens and rights. {@code /etc/pve} has them on a node without a cluster, too. */
+/** A check of users, tokens and permissions. It also applies to standalone nodes, which have {@code /etc/pve} too. */
 interface AccessCheck extends Check.OfCluster<Access.Facts> {
 
-    /** The access files; a check that needs more says so. */
+    /** Reads the access files. Checks that need more override this. */
     @Override
     default Probe<Access.Facts> probe(Policy policy) {
         return Access.FILES;

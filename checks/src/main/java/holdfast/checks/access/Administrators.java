@@ -32,10 +32,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Whoever has Permissions.Modify, Sys.Modify or Realm.Allocate on {@code /} has everything as soon as he wants it. */
+/** Permissions.Modify, Sys.Modify or Realm.Allocate on {@code /} is enough to obtain all privileges. */
 @CheckInfo(
-        title = "Only named administrators can give themselves every right",
-        problem = "Every right is given to others than the named administrators",
+        title = "Only approved accounts have administrator privileges",
+        problem = "Unapproved accounts have administrator privileges",
         severity = Severity.HIGH,
         tags = {"accounts", "acl"},
         references = {
@@ -62,14 +62,16 @@ public final class Administrators implements AccessCheck {
                     .filter(user -> access.isAdministrative(Principal.user(user)))
                     .count();
             return pass(
-                    "%s on /, root@pam and whom the policy names",
+                    "%s on /, limited to root@pam and access.administrators",
                     count(administrators, "administrator", "administrators"));
         }
         return mending(access, policy, violations.keySet())
-                .on(failFor("administrators on / that the policy does not name", List.copyOf(violations.values()))
+                .on(failFor(
+                                "administrators on / that are not in access.administrators",
+                                List.copyOf(violations.values()))
                         .expected(
                                 policy.access().administrators().isEmpty()
-                                        ? "root@pam alone: the policy's access.administrators is empty"
+                                        ? "only root@pam (access.administrators is empty)"
                                         : "root@pam, %s"
                                                 .formatted(names(policy.access().administrators())))
                         .comparedOn("allowed", policy.access().administrators()));
@@ -89,7 +91,7 @@ public final class Administrators implements AccessCheck {
                                 access,
                                 subject,
                                 group.members().isEmpty()
-                                        ? " (it has no members)"
+                                        ? " (no members)"
                                         : " (%s)".formatted(names(List.copyOf(group.members()))),
                                 ""));
             }
@@ -104,7 +106,7 @@ public final class Administrators implements AccessCheck {
         }
         for (Token token : config.tokens().values()) {
             Principal subject = Principal.token(token.id());
-            // What it has been given counts, though its user may lack it today.
+            // The token's own entries count, even if its user currently lacks the privileges.
             if (!giving(access, subject).isEmpty() && !access.isListed(subject, policy)) {
                 violations.put(subject, violationOf(access, subject, "", remark(access, token)));
             }
@@ -118,15 +120,16 @@ public final class Administrators implements AccessCheck {
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) ->
                 Mending.refused(
-                        "what they need instead stands in the access list, and " + why,
-                        "scan again: until then nobody can tell what they would lose");
+                        "the fix requires an access list; " + why,
+                        "scan again, so that the replacement permissions can be determined");
             case Reading.Known<Optional<AccessList>>(var list) ->
                 list.map(known -> narrowed(access, policy, known, violations))
-                        .orElseGet(() -> Mending.refused("what they need instead stands in no access list"));
+                        .orElseGet(() ->
+                                Mending.refused("no access list defines replacement permissions for these accounts"));
         };
     }
 
-    /** First what the list gives them, then what is too much goes. */
+    /** Adds the permissions from the access list first, then removes the administrator entries. */
     private static Mending narrowed(Access access, Policy policy, AccessList list, Set<Principal> violations) {
         PermissionSimulation simulation = new PermissionSimulation(access.config());
         FixBlockers blockers = new FixBlockers();
@@ -134,7 +137,7 @@ public final class Administrators implements AccessCheck {
             narrow(access, simulation, list, subject)
                     .ifPresent(why -> blockers.add(
                             why,
-                            "say in the access list what %1$s needs, or name it in access.administrators: acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
+                            "add %1$s to access.administrators, or define its permissions in the access list: acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
                                     .formatted(Clean.line(subject.toString()))));
         }
         if (!blockers.isEmpty()) {
@@ -143,7 +146,7 @@ public final class Administrators implements AccessCheck {
         Access after = access.with(simulation.after());
         for (Principal left : violations(after, policy).keySet()) {
             blockers.add(
-                    "%s would be an administrator all the same, by %s"
+                    "%s would remain an administrator through the entry on %s"
                             .formatted(
                                     left,
                                     giving(after, left).stream()
@@ -152,16 +155,16 @@ public final class Administrators implements AccessCheck {
                                             .collect(Collectors.joining("; "))),
                     left.kind() == Principal.Kind.USER
                             ? leave(after, left)
-                            : "name it in access.administrators, or take it out of what gives it the right");
+                            : "add the account to access.administrators, or remove the entry that makes it an administrator");
         }
         subjects(access)
                 .filter(subject -> access.isListed(subject, policy)
                         && access.isAdministrative(subject)
                         && !after.isAdministrative(subject))
                 .forEach(subject -> blockers.add(
-                        "%s, whom the policy names, would be no administrator any more".formatted(subject),
+                        "approved administrator %s would lose administrator privileges".formatted(subject),
                         Stream.concat(
-                                        Stream.of("give %s the role itself: %s"
+                                        Stream.of("assign the role directly to %s: %s"
                                                 .formatted(
                                                         subject,
                                                         PveumAdvice.addAcl(
@@ -172,14 +175,14 @@ public final class Administrators implements AccessCheck {
                                 .toArray(String[]::new)));
         if (!after.hasAdministrator()) {
             blockers.add(
-                    "nobody who can log in would be an administrator any more",
+                    "no administrator would be able to log in after the fix",
                     PveumAdvice.modifyUser(UserConfig.ROOT, "--enable 1 --expire 0"));
         }
         if (!blockers.isEmpty()) {
             return blockers.refused();
         }
         List<String> notes = new ArrayList<>(Losses.of(access, after));
-        notes.add("%s: what the access list gives is put there first, then the right to everything goes"
+        notes.add("%s: the permissions from the access list are added first, then the administrator entries are removed"
                 .formatted(names(violations.stream().map(Principal::toString).toList())));
         return simulation.mending(access, notes);
     }
@@ -193,19 +196,19 @@ public final class Administrators implements AccessCheck {
     }
 
     /**
-     * What the list gives in place of everything, and then the end of that.
+     * Replaces the subject's administrator entries with its entries from the access list.
      *
-     * @return why it cannot be done
+     * @return the reason if that is not possible
      */
     private static Optional<String> narrow(
             Access access, PermissionSimulation simulation, AccessList list, Principal subject) {
         UserConfig config = access.config();
         if (!ListedRights.knows(list, subject)) {
-            return Optional.of("the access list does not know %s".formatted(subject));
+            return Optional.of("%s is not in the access list".formatted(subject));
         }
         Optional<String> blocker = ListedRights.of(list, subject).stream()
                 .filter(entry -> entry.path().equals("/") && isAdministrative(config, entry.role(), entry.propagate()))
-                .map(entry -> "the access list gives %s to %s on /, and access.administrators does not name it"
+                .map(entry -> "the access list grants %s on / to %s, which is not in access.administrators"
                         .formatted(entry.role(), subject))
                 .findFirst()
                 .or(() -> config.token(subject.id())
@@ -227,14 +230,14 @@ public final class Administrators implements AccessCheck {
                 .isPresent();
     }
 
-    /** How whoever the policy does not name leaves a group that others need. */
+    /** Commands that remove unapproved members from a group that others still need. */
     private static Stream<String> unnamed(Access access, Policy policy, Principal group) {
         return access.permissions().usersBehind(group).stream()
                 .filter(member -> !policy.access().administrators().contains(member))
                 .map(member -> stay(access, member, Set.of(group.id())));
     }
 
-    /** How a user leaves all groups that make him an administrator. */
+    /** The command that removes a user from all administrator groups. */
     private static String leave(Access access, Principal user) {
         return stay(
                 access,
@@ -255,9 +258,9 @@ public final class Administrators implements AccessCheck {
                                 .collect(Collectors.joining(",")))));
     }
 
-    // ------------------------------------------------------------------ who it is
+    // ------------------------------------------------------------------ violations
 
-    /** Named itself, or all who are in it are. */
+    /** Whether the policy lists the group itself or all of its members. */
     private static boolean isListed(Access access, Group group, Policy policy) {
         return access.isListed(Principal.group(group.name()), policy)
                 || (!group.members().isEmpty()
@@ -292,7 +295,7 @@ public final class Administrators implements AccessCheck {
                 ? " (expired)"
                 : access.isAdministrative(Principal.token(token.id()))
                         ? ""
-                        : " (without effect while %s may not)".formatted(token.user());
+                        : " (currently limited by the permissions of %s)".formatted(token.user());
     }
 
     private static Fault fault(Access access, Principal subject, List<Held> giving) {
@@ -318,11 +321,11 @@ public final class Administrators implements AccessCheck {
         Optional<Token> open = access.config().token(subject.id()).filter(token -> !token.separated());
         List<String> advice = new ArrayList<>();
         if (!access.config().user(UserConfig.ROOT).orElseThrow().isActive(access.now())) {
-            advice.add("root@pam is switched off: see first that somebody who can log in stays an administrator");
+            advice.add("root@pam is disabled or expired: first make sure that another administrator can log in");
         }
         if (open.isPresent()) {
-            // What it has is its user's, who may be right to have it.
-            advice.add("give it what it needs, and then no more than that: "
+            // The token inherits the privileges from its user, who may be an approved administrator.
+            advice.add("grant the token only what it needs, then enable privilege separation: "
                     + PveumAdvice.inOrder(List.of(
                             PveumAdvice.addAcl("PATH", subject, "ROLE", true),
                             PveumAdvice.modifyToken(open.get(), "--privsep 1"))));
@@ -330,12 +333,13 @@ public final class Administrators implements AccessCheck {
             giving.stream()
                     .flatMap(held -> held.grants().stream())
                     .filter(grant -> grant.subject().equals(subject))
-                    .forEach(grant -> advice.add("give what it needs in its place: " + PveumAdvice.narrow(grant)));
+                    .forEach(
+                            grant -> advice.add("replace the entry with a narrower one: " + PveumAdvice.narrow(grant)));
             if (subject.kind() == Principal.Kind.USER && !hasItAllItself(giving, subject)) {
-                advice.add("or, who is in a group by mistake: " + leave(access, subject));
+                advice.add("or remove the user from the administrator groups: " + leave(access, subject));
             }
         }
-        advice.add("or, where it is right, name it in the policy: access: { administrators: [%s] }"
+        advice.add("or, if this is intended, approve the account in the policy: access: { administrators: [%s] }"
                 .formatted(PveumAdvice.word(subject.toString())));
         return new Violation(
                 fault(access, subject, giving),
@@ -346,7 +350,7 @@ public final class Administrators implements AccessCheck {
                                 giving.stream()
                                         .map(held -> "%s on %s".formatted(held.role(), held.source()))
                                         .collect(Collectors.joining("; ")),
-                                open.isPresent() ? ", as its user has (no privilege separation)" : ""),
+                                open.isPresent() ? ", inherited from its user (no privilege separation)" : ""),
                 advice,
                 Optional.empty());
     }

@@ -34,14 +34,14 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What was approved stands in the policy; what has come, gone or changed since then is told. */
+/** Reports what was added, removed or changed compared with the approved access list in the policy. */
 @CheckInfo(
-        title = "Users, tokens, roles and rights are those of the access list",
-        problem = "Users, tokens, roles or rights differ from the access list",
+        title = "Users, tokens, roles and permissions match the access list",
+        problem = "Users, tokens, roles or permissions differ from the access list",
         severity = Severity.MEDIUM,
         tags = {"accounts", "acl", "tokens"},
         references = {
-            "policy access.lists, as holdfast access export writes it",
+            "policy access.lists, as written by holdfast access export",
             "Proxmox VE Administration Guide, User Management"
         })
 public final class ApprovedList implements AccessCheck {
@@ -71,25 +71,25 @@ public final class ApprovedList implements AccessCheck {
         List<Difference> differences = List.copyOf(identities.keySet());
         if (differences.isEmpty()) {
             return pass(
-                    "%s, %s and %s are as the access list has them",
+                    "%s, %s and %s match the access list",
                     count(access.config().users().size(), "user", "users"),
                     count(access.config().tokens().size(), "token", "tokens"),
                     count(access.config().grants().size(), "ACL entry", "ACL entries"));
         }
         return mending(access, policy, list, differences)
                 .on(failFor(
-                                "it differs from the access list",
+                                "differences from the access list",
                                 identities.entrySet().stream()
                                         .map(one -> violationOf(one.getKey(), one.getValue()))
                                         .toList())
-                        .expected("what the access list says"));
+                        .expected("no differences from the access list"));
     }
 
     // ------------------------------------------------------------------ the fix
 
     /**
-     * Roles and entries as the list has them. What was made or deleted, who is in which group, and what a user or token is by
-     * itself, is for a person: none of it comes back as it was.
+     * Restores roles and ACL entries from the list. Created or deleted objects, group memberships, and user and token
+     * settings are left to the operator, because changing them cannot be undone exactly.
      */
     private static Mending mending(Access access, Policy policy, AccessList list, List<Difference> differences) {
         UserConfig config = access.config();
@@ -108,17 +108,17 @@ public final class ApprovedList implements AccessCheck {
                     simulation.separate(open.get());
                 } else {
                     blockers.add(
-                            "%s %s is for a person: %s"
+                            "%s %s requires a manual change: %s"
                                     .formatted(difference.what().label(), difference.id(), how(difference)),
                             undone(config, difference)
-                                    .map("where it is not meant: "::concat)
-                                    .orElse("make %s %s what the list says"
+                                    .map("if this is not intended, run: "::concat)
+                                    .orElse("change %s %s to match the access list"
                                             .formatted(difference.what().label(), difference.id())),
-                            "approve what is right as it is: holdfast access export");
+                            "approve intended changes by updating the access list: holdfast access export");
                 }
             }
         }
-        // An entry may be of a role that comes into being by this very fix.
+        // An entry may refer to a role that this same fix creates.
         UserConfig withRoles = simulation.after();
         Map<Place, AclEntry> wanted = new LinkedHashMap<>();
         list.acl().forEach(entry -> wanted.put(new Place(entry.path(), entry.subject(), entry.role()), entry));
@@ -130,7 +130,8 @@ public final class ApprovedList implements AccessCheck {
                 .filter(entry -> !there.contains(entry))
                 .forEach(entry -> ListedRights.blocker(withRoles, entry)
                         .ifPresentOrElse(
-                                why -> blockers.add(why, "make it, or take the entry out of the list"),
+                                why -> blockers.add(
+                                        why, "create the missing object, or remove the entry from the access list"),
                                 () -> ListedRights.add(simulation, List.of(entry))));
         List<Grant> tooMuch = config.grants().stream()
                 .filter(grant -> !wanted.containsKey(new Place(grant.path(), grant.subject(), grant.role())))
@@ -139,16 +140,17 @@ public final class ApprovedList implements AccessCheck {
             keeping(config, list, grant)
                     .ifPresentOrElse(
                             why -> blockers.add(
-                                    "%s is not in the list, and stays: %s".formatted(grant.words(), why),
+                                    "%s is not in the access list but cannot be removed: %s"
+                                            .formatted(grant.words(), why),
                                     config.exists(grant.subject())
-                                            ? "approve what is right as it is: holdfast access export"
+                                            ? "approve intended changes by updating the access list: holdfast access export"
                                             : "holdfast fix --checks access.orphaned-acls"),
                             () -> simulation.remove(grant));
         }
         Access after = access.with(simulation.after());
         if (!tooMuch.isEmpty() && !after.hasAdministrator()) {
             blockers.add(
-                    "nobody who can log in would be an administrator any more",
+                    "no administrator would be able to log in after the fix",
                     PveumAdvice.modifyUser(UserConfig.ROOT, "--enable 1 --expire 0"));
         }
         config.users().keySet().stream()
@@ -156,27 +158,28 @@ public final class ApprovedList implements AccessCheck {
                 .filter(user ->
                         access.isListed(user, policy) && access.isAdministrative(user) && !after.isAdministrative(user))
                 .forEach(user -> blockers.add(
-                        "%s, whom access.administrators names, would be no administrator any more: the access list gives it to nobody"
+                        "%s is in access.administrators but would lose administrator privileges, because the access list does not grant them"
                                 .formatted(user),
-                        "say in the access list what makes %s an administrator".formatted(user)));
+                        "grant %s an administrator role in the access list".formatted(user)));
         if (blockers.isEmpty()) {
             AccessDiff.of(list, simulation.after())
                     .forEach(left -> blockers.add(
-                            "%s %s is for a person: %s".formatted(left.what().label(), left.id(), how(left)),
-                            "make it so, or approve it as it is: holdfast access export"));
+                            "%s %s requires a manual change: %s"
+                                    .formatted(left.what().label(), left.id(), how(left)),
+                            "make the change manually, or approve the current state: holdfast access export"));
         }
         if (!blockers.isEmpty()) {
-            // Whoever is to get something in its place gets that first, by the fix.
+            // Subjects with pending replacement entries are skipped: the fix must add those first.
             tooMuch.stream()
                     .filter(grant -> config.exists(grant.subject())
                             && ListedRights.of(list, grant.subject()).stream().allMatch(there::contains))
-                    .forEach(grant -> blockers.advise("where it is not meant: " + PveumAdvice.deleteAcl(grant)));
+                    .forEach(grant -> blockers.advise("if this is not intended, run: " + PveumAdvice.deleteAcl(grant)));
             return blockers.refused();
         }
         List<String> notes = new ArrayList<>(Losses.of(access, after));
-        notes.add("first what the list has and the cluster has not, then what is too much goes");
-        tooMuch.forEach(
-                grant -> notes.add("%s goes: the list knows %s without it".formatted(grant.words(), grant.subject())));
+        notes.add("missing entries are added first, then extra entries are removed");
+        tooMuch.forEach(grant -> notes.add("%s will be removed: the access list does not grant it to %s"
+                .formatted(grant.words(), grant.subject())));
         return simulation.mending(access, notes);
     }
 
@@ -184,36 +187,36 @@ public final class ApprovedList implements AccessCheck {
 
     private static void role(
             UserConfig config, AccessList list, String name, PermissionSimulation simulation, FixBlockers blockers) {
-        // Without one in the list it is one of Proxmox VE's own that a line of user.cfg changes.
+        // If the list has no such role, it is a built-in role that a line of user.cfg modifies.
         SortedSet<String> privileges = ListedRights.privileges(list, name).orElseGet(TreeSet::new);
         ListedRights.blocker(config, name, privileges)
                 .ifPresentOrElse(
-                        why -> blockers.add(why, "look where user.cfg speaks of it, or change it in the list"),
+                        why -> blockers.add(why, "review the role in user.cfg, or change it in the access list"),
                         () -> simulation.role(name, privileges));
     }
 
-    /** Why an entry that the list has not is not taken away. */
+    /** Returns why an entry that is not in the list must not be removed. */
     private static Optional<String> keeping(UserConfig config, AccessList list, Grant grant) {
         if (list.acl().isEmpty()) {
-            return Optional.of("the list has no entry at all");
+            return Optional.of("the access list has no ACL entries");
         }
         if (!config.exists(grant.subject())) {
-            return Optional.of("pveum takes away no entry of what does not exist; see access.orphaned-acls");
+            return Optional.of("pveum cannot remove entries of a nonexistent user or group; see access.orphaned-acls");
         }
         if (!ListedRights.knows(list, grant.subject())) {
-            return Optional.of("the list does not know %s".formatted(grant.subject()));
+            return Optional.of("%s is not in the access list".formatted(grant.subject()));
         }
         return AclPaths.isKnown(grant.path())
                 ? Optional.empty()
                 : Optional.of(
-                        "Proxmox VE asks for no such path, and an undo could not put it back; see access.orphaned-acls");
+                        "the path is not valid in Proxmox VE, so the removal could not be undone; see access.orphaned-acls");
     }
 
-    // ------------------------------------------------------------------ words
+    // ------------------------------------------------------------------ messages
 
     private static String how(Difference difference) {
         return switch (difference.kind()) {
-            case MORE -> "not in the list (%s)".formatted(difference.actual());
+            case MORE -> "not in the access list (%s)".formatted(difference.actual());
             case LESS -> "missing (%s)".formatted(difference.expected());
             case OTHERWISE -> "%s instead of %s".formatted(difference.actual(), difference.expected());
         };
@@ -233,11 +236,11 @@ public final class ApprovedList implements AccessCheck {
                                 },
                                 what),
                 line(difference.line(), "%s: %s".formatted(what, how(difference))),
-                List.of("to see all of it: holdfast access diff; to approve it as it is: holdfast access export"),
+                List.of("review the differences with 'holdfast access diff', or approve them: holdfast access export"),
                 Optional.of(difference.administrative() ? Severity.HIGH : Severity.MEDIUM));
     }
 
-    /** What takes away what is too much; what is missing may be missing for a reason. */
+    /** The command that removes an extra object. Missing objects get none: they may have been deleted on purpose. */
     private static Optional<String> undone(UserConfig config, Difference difference) {
         if (difference.kind() != AccessDiff.Kind.MORE) {
             return Optional.empty();

@@ -13,10 +13,13 @@ import holdfast.policy.Policy;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** pmxcfs copies every change to all quorate members; where they differ, a right that was taken away is still there. */
+/**
+ * pmxcfs replicates every change to all quorate members. A member with different files may still honor a revoked
+ * permission.
+ */
 @CheckInfo(
-        title = "All members show the same users and rights",
-        problem = "Members show different users and rights",
+        title = "All cluster members have the same users and permissions",
+        problem = "Users and permissions differ between cluster members",
         severity = Severity.HIGH,
         tags = {"change-gate"},
         references = {"Proxmox VE Administration Guide, Proxmox Cluster File System (pmxcfs)"})
@@ -33,14 +36,15 @@ public final class Consistency implements AccessCheck {
             return Verdict.fail(
                             "%s",
                             cluster.others().entrySet().stream()
-                                    .map(other -> "%s shows another %s than %s"
+                                    .map(other -> "%s has a different %s than %s"
                                             .formatted(
                                                     other.getKey(),
                                                     String.join(", ", other.getValue()),
                                                     names(cluster.consistentMembers())))
                                     .collect(Collectors.joining("; ")))
                     .expected("the same user.cfg, domains.cfg and datacenter.cfg on every member")
-                    .actual("%d different".formatted(cluster.others().size()))
+                    .actual("different files on %d of the members"
+                            .formatted(cluster.others().size()))
                     .evidence(access.facts().entrySet().stream()
                             .map(member -> "%s: %s"
                                     .formatted(
@@ -65,23 +69,23 @@ public final class Consistency implements AccessCheck {
                                             other -> other.getValue().stream().map(file -> other.getKey() + ":" + file))
                                     .toList())
                     .advice(
-                            "scan again in some seconds: somebody may have changed a user while the members were read",
-                            "if it stays so, on each member: pvecm status; systemctl status pve-cluster; sha256sum /etc/pve/user.cfg /etc/pve/domains.cfg /etc/pve/datacenter.cfg",
-                            "a member without quorum catches up when it is back: see cluster.quorum and cluster.partition");
+                            "scan again in a few seconds: a user may have been changed during the scan",
+                            "if the difference persists, run on each member: pvecm status; systemctl status pve-cluster; sha256sum /etc/pve/user.cfg /etc/pve/domains.cfg /etc/pve/datacenter.cfg",
+                            "restore quorum so that the member can resynchronize: see cluster.quorum and cluster.partition");
         }
         if (!cluster.silent().isEmpty()) {
             return unknown(
-                    "the others agree, but %s",
+                    "the other members have the same files, but %s",
                     cluster.silent().entrySet().stream()
-                            .map(silent -> "%s could not be asked (%s)".formatted(silent.getKey(), silent.getValue()))
+                            .map(silent -> "%s could not be queried (%s)".formatted(silent.getKey(), silent.getValue()))
                             .collect(Collectors.joining("; ")));
         }
         return cluster.consistentMembers().size() == 1
                 ? pass(
-                        "%s is the only member that was asked",
+                        "%s is the only member that was queried",
                         cluster.consistentMembers().get(0))
                 : pass(
-                        "%d members show the same user.cfg, domains.cfg and datacenter.cfg",
+                        "%d members have the same user.cfg, domains.cfg and datacenter.cfg",
                         cluster.consistentMembers().size());
     }
 }

@@ -42,10 +42,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Whoever gets hold of an account has what it may delete or stop; see {@link GuestReach}. */
+/** Limits what a compromised account can delete or stop; see {@link GuestReach}. */
 @CheckInfo(
-        title = "Only named administrators can delete or stop all guests, or prune backups",
-        problem = "Others than the named administrators can delete or stop guests, or prune backups",
+        title = "Only approved administrators can delete or stop all guests, or prune backups",
+        problem = "Unapproved accounts can delete or stop guests, or prune backups",
         severity = Severity.HIGH,
         tags = {"acl", "tokens", "guests"},
         references = {
@@ -67,7 +67,7 @@ public final class DestructiveReach implements AccessCheck {
 
     private static Verdict judge(Access access, Policy policy) {
         return switch (access.files().guests()) {
-            case Reading.Unknown<List<Guest>>(var why) -> unknown("which guests exist could not be read: %s", why);
+            case Reading.Unknown<List<Guest>>(var why) -> unknown("the list of guests could not be read: %s", why);
             case Reading.Known<List<Guest>>(var guests) ->
                 guests.isEmpty() ? notApplicable("the cluster has no guests") : judge(access, policy, guests);
         };
@@ -79,39 +79,38 @@ public final class DestructiveReach implements AccessCheck {
         if (!found.isEmpty()) {
             return mending(access, policy, guests, list, found)
                     .on(failFor(
-                                    "rights to delete or stop guests reach too far",
+                                    "destructive permissions are too broad",
                                     found.stream()
                                             .map(one -> violationOf(access, one))
                                             .toList())
-                            .expected(
-                                    "rights on what each works with: a pool, or the scope that the access list names"));
+                            .expected("permissions limited to a pool, or to the token's scope in the access list"));
         }
         return list instanceof Reading.Unknown<Optional<AccessList>>(var why)
-                ? unknown("which guests each token is meant for cannot be told: %s", why)
+                ? unknown("the scope of the tokens could not be determined: %s", why)
                 : pass(
-                        "only the named administrators can delete or stop all guests, or prune backups: %s",
+                        "only approved administrators can delete or stop all guests, or prune backups: %s",
                         names(Stream.concat(Stream.of(UserConfig.ROOT), policy.access().administrators().stream())
                                 .distinct()
                                 .toList()));
     }
 
-    // ------------------------------------------------------------------ who can
+    // ------------------------------------------------------------------ evaluation
 
     /**
-     * Users and tokens that have the same rights, by the same entries.
+     * Groups users and tokens that have the same permissions from the same entries.
      *
-     * @param identities whose entries decide
-     * @param scope the paths that the access list names for a token; empty where it names none
+     * @param identities the subjects whose entries apply
+     * @param scope a token's scope in the access list; empty if it has none
      */
     private record Alike(List<Principal> identities, List<String> scope) {}
 
     /**
-     * What they can do beyond what is theirs.
+     * What the subjects can do beyond their scope.
      *
-     * @param deleted guests
-     * @param stopped guests
-     * @param forGood whether the backups of deleted guests can go, too
-     * @param pruned the storages outside the scope on which backups can be pruned
+     * @param deleted the guests they can delete
+     * @param stopped the guests they can stop
+     * @param forGood whether they can also delete the backups of those guests
+     * @param pruned the storages outside the scope on which they can prune backups
      */
     private record Excess(
             List<Principal> subjects,
@@ -122,7 +121,7 @@ public final class DestructiveReach implements AccessCheck {
             boolean forGood,
             List<String> pruned) {
 
-        /** Whether the privileges on guests reach too far, and not only those on storages. */
+        /** Whether the privileges on guests are too broad, not only those on storages. */
         boolean reachesGuests() {
             return forGood || !deleted.isEmpty() || !stopped.isEmpty();
         }
@@ -135,17 +134,17 @@ public final class DestructiveReach implements AccessCheck {
             return forGood
                     ? Severity.CRITICAL
                     : deleted.isEmpty() && scope.isEmpty() && pruned.isEmpty()
-                            // What was stopped is started again.
+                            // A stopped guest can be started again.
                             ? Severity.MEDIUM
                             : Severity.HIGH;
         }
 
-        /** The worst that is too much. */
+        /** The most severe excess privilege. */
         Rights rights() {
             return deleted.isEmpty() && !forGood ? reach.stop() : reach.delete();
         }
 
-        /** The entries that reach too far. */
+        /** The entries that are too broad. */
         List<Grant> entries() {
             return Stream.concat(
                             reachesGuests() ? guestEntries().stream() : Stream.empty(),
@@ -219,7 +218,10 @@ public final class DestructiveReach implements AccessCheck {
                 .anyMatch(above -> path.equals(above) || path.startsWith(above.endsWith("/") ? above : above + "/"));
     }
 
-    /** Who can use such rights today, and is not named; a token without privilege separation is its user under another name. */
+    /**
+     * The active users and tokens that are not approved administrators. A token without privilege separation counts as
+     * its user.
+     */
     private static Map<Alike, List<Principal>> alike(Access access, Policy policy, Reading<Optional<AccessList>> list) {
         UserConfig config = access.config();
         Set<Principal> given =
@@ -282,15 +284,16 @@ public final class DestructiveReach implements AccessCheck {
         return switch (list) {
             case Reading.Unknown<Optional<AccessList>>(var why) ->
                 Mending.refused(
-                        "what they need instead stands in the access list, and " + why,
-                        "scan again: until then nobody can tell what they would lose");
+                        "the fix requires an access list; " + why,
+                        "scan again, so that the replacement permissions can be determined");
             case Reading.Known<Optional<AccessList>>(var known) ->
                 known.map(one -> narrowed(access, policy, guests, one, found))
-                        .orElseGet(() -> Mending.refused("what they need instead stands in no access list"));
+                        .orElseGet(() ->
+                                Mending.refused("no access list defines replacement permissions for these accounts"));
         };
     }
 
-    /** First what the list gives them, then the entries that reach too far go. */
+    /** Adds the permissions from the access list first, then removes the entries that are too broad. */
     private static Mending narrowed(
             Access access, Policy policy, List<Guest> guests, AccessList list, List<Excess> found) {
         PermissionSimulation simulation = new PermissionSimulation(access.config());
@@ -298,27 +301,26 @@ public final class DestructiveReach implements AccessCheck {
         Set<Grant> entries = new LinkedHashSet<>();
         for (Excess excess : found) {
             if (excess.subjects().stream().anyMatch(access::isAdministrative)) {
-                blockers.add(
-                        "%s can give itself every right".formatted(who(excess)), "see access.administrators first");
+                blockers.add("%s can obtain all privileges".formatted(who(excess)), "fix access.administrators first");
             }
             entries.addAll(excess.entries());
         }
         for (Principal subject : entries.stream().map(Grant::subject).distinct().toList()) {
             (ListedRights.knows(list, subject)
                             ? ListedRights.put(simulation, access.config(), list, subject)
-                            : Optional.of("the access list does not know %s".formatted(subject)))
+                            : Optional.of("%s is not in the access list".formatted(subject)))
                     .ifPresent(why -> blockers.add(
                             why,
-                            "say in the access list what %1$s needs: acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
+                            "define the permissions of %1$s in the access list: acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
                                     .formatted(Clean.line(subject.toString()))));
         }
-        // Whoever had them by a group gets what the list gives to him alone.
+        // Members of an affected group get their individual entries from the list.
         List<Principal> behind = behind(access, entries);
         for (Principal one : behind) {
             if (ListedRights.of(list, one).stream()
                     .anyMatch(entry -> !entry.role().equals(Privileges.NO_ACCESS))) {
                 ListedRights.put(simulation, access.config(), list, one)
-                        .ifPresent(why -> blockers.add(why, "mend that entry of the access list"));
+                        .ifPresent(why -> blockers.add(why, "correct that entry in the access list"));
             }
         }
         entries.stream()
@@ -333,20 +335,21 @@ public final class DestructiveReach implements AccessCheck {
         for (Principal one : behind) {
             if (access.isListed(one, policy) && losesGuests(access, after, one, guests)) {
                 blockers.add(
-                        "%s, whom access.administrators names, would lose rights on guests".formatted(one),
-                        "give them in the access list: acl: [{ path: /vms, subject: '%s', role: ROLE }]"
+                        "approved administrator %s would lose permissions on guests".formatted(one),
+                        "grant the permissions in the access list: acl: [{ path: /vms, subject: '%s', role: ROLE }]"
                                 .formatted(Clean.line(one.toString())));
             }
         }
         for (Excess left : found(after, policy, guests, Reading.known(Optional.of(list)))) {
             blockers.add(
-                    "%s %s all the same, by what the access list gives".formatted(who(left), could(left)), meant(left));
+                    "even with only the permissions from the access list, %s %s".formatted(who(left), could(left)),
+                    meant(left));
         }
         if (!blockers.isEmpty()) {
             return blockers.refused();
         }
         List<String> notes = new ArrayList<>(Losses.of(access, after));
-        notes.add("what the access list gives is put there first, then the entries that reach too far go");
+        notes.add("the permissions from the access list are added first, then the overly broad entries are removed");
         return simulation.mending(access, notes);
     }
 
@@ -373,12 +376,12 @@ public final class DestructiveReach implements AccessCheck {
                                 && !after.permissions().at(subject, path).has(privilege)));
     }
 
-    // ------------------------------------------------------------------ words
+    // ------------------------------------------------------------------ messages
 
     private static Violation violationOf(Access access, Excess excess) {
         List<String> advice = new ArrayList<>();
         for (Grant grant : excess.entries()) {
-            advice.add("give %s what it needs on a pool that holds only its own guests: %s"
+            advice.add("limit %s to a pool that contains only the guests it manages: %s"
                     .formatted(grant.subject(), PveumAdvice.narrow(grant)));
         }
         advice.add(meant(excess));
@@ -420,8 +423,8 @@ public final class DestructiveReach implements AccessCheck {
 
     private static String couldToGuests(Excess excess) {
         String which = !excess.scope().isEmpty() && !(excess.deleted().isEmpty() && excess.forGood())
-                ? "guests outside of its scope (%s)".formatted(names(excess.scope()))
-                : excess.rights().on().size() == excess.reach().guests() ? "all guests" : "guests all over the cluster";
+                ? "guests outside its scope (%s)".formatted(names(excess.scope()))
+                : excess.rights().on().size() == excess.reach().guests() ? "all guests" : "guests across the cluster";
         return excess.forGood()
                 ? "can delete %s and their backups".formatted(which)
                 : "can %s %s".formatted(excess.deleted().isEmpty() ? "stop" : "delete", which);
@@ -431,7 +434,7 @@ public final class DestructiveReach implements AccessCheck {
         GuestReach reach = excess.reach();
         List<String> said = new ArrayList<>();
         if (excess.reachesGuests()) {
-            said.add("%s on %s of %s by %s"
+            said.add("%s on %s of %s through %s"
                     .formatted(
                             excess.rights().privilege(),
                             excess.rights().on().size(),
@@ -439,8 +442,8 @@ public final class DestructiveReach implements AccessCheck {
                             roles(excess.rights().by().stream())));
         }
         if (!excess.pruned().isEmpty()) {
-            said.add(
-                    "%s on %s by %s".formatted(GuestReach.PRUNE, names(excess.pruned()), roles(excess.pruningRoles())));
+            said.add("%s on %s through %s"
+                    .formatted(GuestReach.PRUNE, names(excess.pruned()), roles(excess.pruningRoles())));
         }
         if (!excess.scope().isEmpty() && !excess.deleted().isEmpty()) {
             said.add("out of scope: "
@@ -450,11 +453,11 @@ public final class DestructiveReach implements AccessCheck {
             said.add("backups on " + names(reach.storages()));
         }
         if (!reach.servers().isEmpty()) {
-            said.add("backups on %s, where the backup server lets the storage's user delete them"
+            said.add("backups on %s, if the backup server allows the storage's user to delete them"
                     .formatted(names(reach.servers())));
         }
         if (access.files().backupStorages() instanceof Reading.Unknown<SortedMap<String, String>>(var why)) {
-            said.add("where backups lie could not be read: " + why);
+            said.add("the backup storages could not be read: " + why);
         }
         return String.join("; ", said);
     }
@@ -465,16 +468,16 @@ public final class DestructiveReach implements AccessCheck {
                 .collect(Collectors.joining("; "));
     }
 
-    /** What the policy says where it is right. */
+    /** Advice on how to approve the permissions in the policy. */
     private static String meant(Excess excess) {
         List<String> users = excess.subjects().stream()
                 .filter(subject -> subject.kind() == Principal.Kind.USER)
                 .map(subject -> PveumAdvice.word(subject.toString()))
                 .toList();
         return users.isEmpty()
-                ? "or, where it is right, say in the access list what it is for: tokens: [{ id: %s, scope: [PATH] }]"
+                ? "or, if this is intended, set the token's scope in the access list: tokens: [{ id: %s, scope: [PATH] }]"
                         .formatted(PveumAdvice.word(excess.subjects().get(0).toString()))
-                : "or, where it is right, name who it is in the policy: access: { administrators: [%s] }"
+                : "or, if this is intended, approve the account in the policy: access: { administrators: [%s] }"
                         .formatted(String.join(", ", users));
     }
 }

@@ -14,10 +14,10 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
 import java.util.List;
 
-/** Proxmox VE leaves out what it does not understand, says so in a log, and forgets it with the next change. */
+/** Proxmox VE ignores input that it cannot parse, logs a warning, and drops it with the next change. */
 @CheckInfo(
-        title = "Proxmox VE reads every line of user.cfg",
-        problem = "Proxmox VE ignores lines of user.cfg",
+        title = "user.cfg contains no invalid lines",
+        problem = "Proxmox VE ignores invalid lines in user.cfg",
         severity = Severity.LOW,
         tags = {"hygiene"},
         references = {"pve-access-control src/PVE/AccessControl.pm, parse_user_config()"})
@@ -36,12 +36,12 @@ public final class DroppedLines implements AccessCheck {
                                 Fault.of(dropped.key(), String.join(":", dropped.values())),
                                 dropped.why(),
                                 line(dropped.line(), dropped.why()),
-                                "what is meant is set anew with pveum; what is not meant goes with the next change, since Proxmox VE writes the file without it"))
+                                "recreate any intended entries with pveum; Proxmox VE drops the invalid ones the next time it writes the file"))
                 .toList();
         if (lines.isEmpty()) {
-            return pass("no line or part of a line is left out");
+            return pass("user.cfg has no invalid lines or fields");
         }
         return failFor("Proxmox VE ignores these parts of user.cfg", lines)
-                .expected("users, groups, pools, roles and entries that it takes");
+                .expected("only valid users, groups, pools, roles and ACL entries");
     }
 }

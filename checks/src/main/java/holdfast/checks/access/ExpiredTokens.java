@@ -27,10 +27,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** An expired token does nothing, until somebody with the right to gives it another date: its secret and its entries are still there. */
+/** An expired token keeps its secret and ACL entries, so it works again as soon as its expiry date is extended. */
 @CheckInfo(
-        title = "No expired API token is left",
-        problem = "Expired API tokens are left",
+        title = "No expired API tokens remain",
+        problem = "Expired API tokens have not been removed",
         severity = Severity.LOW,
         tags = {"tokens", "hygiene"},
         references = {
@@ -49,7 +49,7 @@ public final class ExpiredTokens implements AccessCheck {
         return Access.judge(members, access -> judge(access, policy));
     }
 
-    /** Proxmox VE 0.9, the first release, came out in 2008: nobody meant a day before it. */
+    /** The first release, Proxmox VE 0.9, came out in 2008, so an earlier expiry date cannot be intended. */
     private static final long FIRST_RELEASE = 1_199_145_600L;
 
     private static Verdict judge(Access access, Policy policy) {
@@ -57,15 +57,15 @@ public final class ExpiredTokens implements AccessCheck {
                 .filter(token -> token.isExpired(access.now()))
                 .toList();
         if (tokens.isEmpty()) {
-            return pass("no token is expired");
+            return pass("no API token has expired");
         }
         return Mending.of(remedy(access, policy, tokens))
                 .on(failFor(
-                                "expired tokens are still there",
+                                "expired API tokens",
                                 tokens.stream()
                                         .map(token -> violationOf(access.config(), token))
                                         .toList())
-                        .expected("tokens that can be used"));
+                        .expected("no expired API tokens"));
     }
 
     private static Remedy remedy(Access access, Policy policy, List<Token> tokens) {
@@ -73,10 +73,13 @@ public final class ExpiredTokens implements AccessCheck {
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) ->
                 revoking
-                        ? removal(access, tokens, List.of("--revoke was given: whether one is in_use is not asked"))
+                        ? removal(
+                                access,
+                                tokens,
+                                List.of("--revoke was given, so in_use in the access list is not checked"))
                         : Remedy.refused(
-                                "a token that the access list marks as in_use is not removed, and " + why,
-                                "scan again: until then nobody can tell which are in use");
+                                "tokens marked in_use in the access list must not be removed; " + why,
+                                "scan again, so that the tokens in use can be determined");
             case Reading.Known<Optional<AccessList>>(var list) -> {
                 List<String> used = tokens.stream()
                         .map(Token::id)
@@ -87,16 +90,16 @@ public final class ExpiredTokens implements AccessCheck {
                 if (!used.isEmpty() && !revoking) {
                     yield Remedy.refused(
                             "the access list marks %s as in_use".formatted(names(used)),
-                            "give what uses it a token that lasts, or this one a later expiry: pveum user token modify USER NAME --expire SECONDS",
-                            "then take in_use out of the access list, and scan again",
-                            "or remove it all the same: holdfast fix --checks access.expired-tokens --revoke");
+                            "give the client a new token, or extend the expiry date: pveum user token modify USER NAME --expire SECONDS",
+                            "then remove in_use from the access list and scan again",
+                            "or remove the token anyway: holdfast fix --checks access.expired-tokens --revoke");
                 }
                 yield removal(
                         access,
                         tokens,
                         used.isEmpty()
                                 ? List.of()
-                                : List.of("--revoke was given: %s goes, though the access list marks it as in_use"
+                                : List.of("--revoke was given: %s will be removed despite in_use in the access list"
                                         .formatted(names(used))));
             }
         };
@@ -105,7 +108,7 @@ public final class ExpiredTokens implements AccessCheck {
     private static Remedy removal(Access access, List<Token> tokens, List<String> notes) {
         List<String> all = new ArrayList<>(notes);
         all.add(
-                "an undo makes the tokens again, expired, with their entries and comments; their secrets are lost, which an expired token does not need");
+                "an undo recreates the expired tokens with their ACL entries and comments, but cannot restore their secrets");
         all.addAll(PveumFix.undoNotes(
                 access, tokens, (policy, token) -> token.separated() ? List.of() : policy.againstFullPrivileges()));
         return PveumFix.remedy(
@@ -128,11 +131,11 @@ public final class ExpiredTokens implements AccessCheck {
         String since = "token %s expired on %s".formatted(token.id(), day(token.expires()));
         return violation(
                 Fault.of("expired-token", token.id()).with("expire", token.expires()),
-                born ? token.id() + " (it was never of use)" : token.id(),
+                born ? token.id() + " (never valid)" : token.id(),
                 line(
                         token.line(),
                         born
-                                ? since + ": somebody took --expire for a length of time; it wants seconds since 1970"
+                                ? since + ": --expire was probably given a duration instead of seconds since 1970"
                                 : since),
                 PveumAdvice.removeToken(config, token));
     }

@@ -24,10 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One switch brings back everything that is left to them, their tokens included. */
+/** Re-enabling a user restores all remaining permissions and tokens. */
 @CheckInfo(
-        title = "Disabled and expired users keep no rights",
-        problem = "Disabled or expired users keep rights",
+        title = "Disabled and expired users have no permissions",
+        problem = "Disabled or expired users still have permissions",
         severity = Severity.LOW,
         tags = {"accounts", "hygiene"},
         references = {
@@ -57,10 +57,10 @@ public final class ExpiredUsers implements AccessCheck {
             }
         }
         if (violations.isEmpty()) {
-            return pass("no disabled or expired user has entries, groups or tokens");
+            return pass("no disabled or expired user has ACL entries, groups or tokens");
         }
-        return failFor("disabled or expired users that keep rights", violations)
-                .expected("no ACL entries, groups or tokens of users that may not log in");
+        return failFor("disabled or expired users that still have permissions", violations)
+                .expected("no ACL entries, groups or tokens for disabled or expired users");
     }
 
     private static Violation violationOf(
@@ -81,7 +81,7 @@ public final class ExpiredUsers implements AccessCheck {
             left.put("token " + token.name(), token.line());
             advice.add(PveumAdvice.removeToken(config, token));
         }
-        advice.add("or, when it will never come back: " + PveumAdvice.user("delete", user.id()));
+        advice.add("or delete the user if it is no longer needed: " + PveumAdvice.user("delete", user.id()));
         return new Violation(
                 (user.enabled()
                                 ? Fault.of("expired-user", user.id()).with("expire", user.expires())
@@ -90,7 +90,7 @@ public final class ExpiredUsers implements AccessCheck {
                         .with("group", groups.stream().map(Group::name).toList())
                         .with("token", tokens.stream().map(Token::name).toList()),
                 "%s (%s)".formatted(user.id(), user.enabled() ? "expired on " + day(user.expires()) : "disabled"),
-                line(user.line(), "user %s keeps %s".formatted(user.id(), withLines(left))),
+                line(user.line(), "user %s still has %s".formatted(user.id(), withLines(left))),
                 advice,
                 Optional.empty());
     }

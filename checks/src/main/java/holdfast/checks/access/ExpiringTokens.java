@@ -17,7 +17,7 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
 import java.util.List;
 
-/** What uses the token stops on that day, without a word from Proxmox VE before. */
+/** Clients stop working when their token expires, and Proxmox VE gives no warning. */
 @CheckInfo(
         title = "No API token is about to expire",
         problem = "An API token is about to expire",
@@ -38,7 +38,7 @@ public final class ExpiringTokens implements AccessCheck {
                 .filter(token -> token.expires() != 0 && days(access.now(), token.expires()) < warn)
                 .map(token -> violation(
                         Fault.of("expiring-token", token.id()).with("expire", token.expires()),
-                        "%s on %s".formatted(token.id(), day(token.expires())),
+                        "%s (%s)".formatted(token.id(), day(token.expires())),
                         line(
                                 token.line(),
                                 "token %s expires on %s, in %s"
@@ -46,21 +46,21 @@ public final class ExpiringTokens implements AccessCheck {
                                                 token.id(),
                                                 day(token.expires()),
                                                 count(days(access.now(), token.expires()), "day", "days"))),
-                        "where it is still needed, give what uses it a new token with the same ACL entries (pveum user token add), then: "
+                        "if the token is still needed, switch its clients to a new token with the same ACL entries (pveum user token add), then run: "
                                 + PveumAdvice.removeToken(access.config(), token),
                         tokenPolicy.disallowExtension()
-                                ? "its expiry cannot be extended: token-policy in datacenter.cfg has disallow-expiry-extension"
-                                : "to let it live on with the secret that it has: "
+                                ? "the expiry date cannot be extended: token-policy in datacenter.cfg sets disallow-expiry-extension"
+                                : "or extend the expiry date and keep the current secret: "
                                         + PveumAdvice.modifyToken(
                                                 token,
                                                 PveumAdvice.expireIn(
                                                         policy.access().tokenMaxDays(), tokenPolicy))))
                 .toList();
         if (tokens.isEmpty()) {
-            return pass("no token expires within %d days", warn);
+            return pass("no API token expires within %d days", warn);
         }
-        return failFor("tokens expire soon", tokens)
-                .expected("more than %d days left, or a successor that is in use".formatted(warn))
+        return failFor("API tokens that expire soon", tokens)
+                .expected("more than %d days until expiry, or a replacement token in use".formatted(warn))
                 .comparedOn("warn-days", warn);
     }
 }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Why a fix may not be made, one reason for each violation, and what to do instead. A fix has to mend all of a finding: the check
- * is what proves it.
+ * The reasons why a fix is refused, one per violation, and what to do instead. A fix must resolve the entire finding,
+ * because it is verified by running the check again.
  */
 final class FixBlockers {
 
@@ -23,7 +23,7 @@ final class FixBlockers {
         steps.addAll(Arrays.asList(instead));
     }
 
-    /** What a person can do by himself all the same. */
+    /** Adds a step that the operator can still take manually. */
     void advise(String step) {
         steps.add(step);
     }
@@ -35,10 +35,10 @@ final class FixBlockers {
     Mending refused() {
         List<String> why = new ArrayList<>(reasons.stream().limit(SHOWN).toList());
         if (reasons.size() > SHOWN) {
-            why.add("and %d more of the kind".formatted(reasons.size() - SHOWN));
+            why.add("and %d more similar reasons".formatted(reasons.size() - SHOWN));
         }
         List<String> instead = new ArrayList<>(steps.stream().limit(STEPS).toList());
-        instead.add("then scan again: the others can be fixed");
+        instead.add("then scan again to fix the rest");
         return Mending.refused(String.join("; ", why), instead.toArray(String[]::new));
     }
 }

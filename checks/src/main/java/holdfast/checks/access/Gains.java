@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 
-/** What somebody would have more, were he another: the rights that the other has and he lacks, place by place. */
+/** Computes what a subject would gain by acting as another: the privileges that only the other has, path by path. */
 final class Gains {
 
     /**
@@ -40,7 +40,10 @@ final class Gains {
     private final Map<String, Set<String>> own = new HashMap<>();
     private final Map<Principal, List<String>> given = new HashMap<>();
 
-    /** Of thousands of members most have their rights from the same few groups: each such set is looked at once. */
+    /**
+     * Most of thousands of members get their permissions from the same few groups, so each combination is evaluated
+     * once.
+     */
     private final Map<List<Principal>, Optional<Permission>> known = new HashMap<>();
 
     Gains(Access access, Principal subject) {
@@ -53,7 +56,7 @@ final class Gains {
         }
     }
 
-    /** The first that leads to everything, else the first that leads anywhere. */
+    /** Returns the first gain that leads to all privileges, or else the first gain of any kind. */
     Optional<Gain> best(Stream<Principal> others) {
         Gain some = null;
         for (Principal other : (Iterable<Principal>) others::iterator) {
@@ -73,7 +76,7 @@ final class Gains {
                 .map(example -> new Gain(other, example, total));
     }
 
-    /** Whose entries decide what somebody may. */
+    /** The subjects whose entries determine a principal's permissions. */
     private List<Principal> identities(Principal other) {
         return other.id().equals(UserConfig.ROOT)
                 ? List.of(other)
@@ -85,7 +88,7 @@ final class Gains {
                         .toList();
     }
 
-    /** Where their entries count; what is in a pool lies elsewhere. */
+    /** The paths where their entries apply. Pool members have paths outside {@code /pool}. */
     private List<String> reached(Principal other, List<Principal> identities) {
         List<String> paths = identities.stream()
                 .flatMap(identity -> given.getOrDefault(identity, List.of()).stream())

@@ -29,10 +29,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Entries for one guest after the other are forgotten when a guest comes or goes; a pool is given rights once. */
+/** Per-guest entries are easily forgotten when guests are added or removed. A pool needs only one entry. */
 @CheckInfo(
-        title = "Rights on guests are given by pools",
-        problem = "Rights are given on single guests",
+        title = "Guest permissions are assigned through pools",
+        problem = "Permissions are assigned on individual guests",
         severity = Severity.LOW,
         tags = {"acl", "hygiene"},
         references = {
@@ -46,10 +46,14 @@ public final class GuestGrants implements AccessCheck {
         return Access.judge(members, access -> judge(access));
     }
 
-    /** Two guests are no pattern. */
+    /** Two guests do not justify a pool. */
     private static final int MANY = 3;
 
-    /** @param privilege one that the role gives */
+    /**
+     * Groups entries with the same subject and role.
+     *
+     * @param privilege any one privilege of the role
+     */
     private record Same(Principal subject, String role, Optional<String> privilege) {}
 
     private static Verdict judge(Access access) {
@@ -72,10 +76,10 @@ public final class GuestGrants implements AccessCheck {
             }
         });
         if (violations.isEmpty()) {
-            return pass("nobody has the same role on %d guests or more one by one", MANY);
+            return pass("no account has the same role on %d or more individual guests", MANY);
         }
-        return failFor("the same role on one guest after the other", violations)
-                .expected("a pool with the guests, and one entry for it");
+        return failFor("roles assigned on individual guests instead of a pool", violations)
+                .expected("a pool that contains the guests, with a single ACL entry");
     }
 
     private static Violation violationOf(Access access, Same same, List<Grant> grants) {
@@ -92,8 +96,8 @@ public final class GuestGrants implements AccessCheck {
     }
 
     /**
-     * A guest is in one pool at most, and whoever has a right through it loses that when the guest moves: so the new pool
-     * lies below the old one, where there is one.
+     * A guest belongs to at most one pool, and moving it revokes the permissions inherited from that pool. The new pool
+     * is therefore nested in the old one, if there is one.
      */
     private static String advice(Access access, Same same, List<Grant> grants) {
         List<Integer> guests = grants.stream()
@@ -121,18 +125,21 @@ public final class GuestGrants implements AccessCheck {
                     ? replaced(same, grants, below, filled(below, guests, " --allow-move 1"))
                     : CHANGES;
         }
-        return "a guest is in one pool at most, and some of these are in %s: give the role on pools that hold nothing else, or accept the finding with a waiver"
+        return "some of these guests are in %s, and a guest can be in only one pool: assign the role on pools that contain no other guests, or waive the finding"
                 .formatted(names(pools.stream().map(Pool::name).toList()));
     }
 
-    /** An entry of one's own takes the place of a group's on the same path, and of what comes from further up. */
+    /** A user's own entry overrides a group's entry on the same path, and entries inherited from above. */
     private static final String CHANGES =
-            "an entry on a pool would change what somebody may do with these guests, since other entries meet it there: leave them as they are and accept the finding with a waiver, or begin with those";
+            "moving the role to a pool would interact with other ACL entries and change the effective permissions on these guests: review those entries first, or waive the finding";
 
-    /** More than so many people and guests are not compared. */
+    /** The maximum number of account and guest pairs to compare. */
     private static final int COMPARED = 50_000;
 
-    /** Whether everybody may do with the guests what he may now, once they are in the pool and the role is given there. */
+    /**
+     * Whether all effective permissions on the guests stay the same once they are in the pool and the role is assigned
+     * there.
+     */
     private static boolean isTheSame(Access access, Same same, List<Grant> grants, String name, List<Integer> guests) {
         UserConfig now = access.config();
         SortedMap<String, Pool> pools = new TreeMap<>(now.pools());
@@ -182,10 +189,12 @@ public final class GuestGrants implements AccessCheck {
                                 pool, guests.stream().map(String::valueOf).collect(Collectors.joining(",")), option));
     }
 
-    /** Pools are nested three deep at most (pve-access-control, AccessControl.pm, {@code verify_poolname}). */
+    /**
+     * Pools can be nested at most three levels deep (pve-access-control, AccessControl.pm, {@code verify_poolname}).
+     */
     private static final int DEPTH = 3;
 
-    /** The right on the pool, seen to be there, and only then the end of those on single guests. */
+    /** Commands that assign the role on the pool, verify it, and only then remove the per-guest entries. */
     private static String replaced(Same same, List<Grant> grants, String pool, Stream<String> before) {
         String path = "/pool/" + pool;
         return PveumAdvice.inOrder(Stream.of(

@@ -17,26 +17,28 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which guests somebody can delete or stop, and which of their backups he can delete, by what Proxmox VE's calls ask for (the
- * same in qemu-server 8.4.10 and 9.2.6, pve-container 5.3.5 and 6.1, pve-storage 8.3.8 and 9.1.7):
+ * The guests that a subject can delete or stop, and the backups it can delete, based on the privileges that the Proxmox
+ * VE API requires (the same in qemu-server 8.4.10 and 9.2.6, pve-container 5.3.5 and 6.1, pve-storage 8.3.8 and 9.1.7):
  *
  * <ul>
- *   <li>All guests of a node are stopped with {@code VM.PowerMgmt} on {@code /} (pve-manager API2/Nodes.pm, {@code stopall}).
- *   <li>Any guest is stopped through HA with {@code Sys.Console} on {@code /} (pve-ha-manager API2/HA/Resources.pm, {@code create}).
- *   <li>A guest is deleted with {@code VM.Allocate} on {@code /vms/ID} ({@code destroy_vm} in API2/Qemu.pm and API2/LXC.pm),
- *       and stopped with {@code VM.PowerMgmt} there ({@code vm_stop} in API2/Qemu.pm and API2/LXC/Status.pm).
- *   <li>A guest's backup is deleted with {@code VM.Backup} on {@code /vms/ID} and {@code Datastore.AllocateSpace} on {@code
- *       /storage/STORAGE} (API2/Storage/Content.pm, {@code delete}). {@code Datastore.Allocate} alone thins them out, and the
- *       newest always stays (Storage.pm, {@code prune_mark_backup_group}).
- *   <li>Proxmox Backup Server decides itself what the storage's user may delete there.
+ *   <li>Stopping all guests of a node requires {@code VM.PowerMgmt} on {@code /} (pve-manager API2/Nodes.pm,
+ *   {@code stopall}).
+ *   <li>Stopping any guest through HA requires {@code Sys.Console} on {@code /} (pve-ha-manager API2/HA/Resources.pm,
+ *   {@code create}).
+ *   <li>Deleting a guest requires {@code VM.Allocate} on {@code /vms/ID} ({@code destroy_vm} in API2/Qemu.pm and
+ *   API2/LXC.pm), and stopping it {@code VM.PowerMgmt} ({@code vm_stop} in API2/Qemu.pm and API2/LXC/Status.pm).
+ *   <li>Deleting a guest's backup requires {@code VM.Backup} on {@code /vms/ID} and {@code Datastore.AllocateSpace} on
+ *   {@code /storage/STORAGE} (API2/Storage/Content.pm, {@code delete}). {@code Datastore.Allocate} alone allows
+ *   pruning, which always keeps the newest backup (Storage.pm, {@code prune_mark_backup_group}).
+ *   <li>Proxmox Backup Server applies its own permissions to the storage's user.
  * </ul>
  *
  * @param delete the guests that can be deleted
  * @param stop the guests that can be stopped
- * @param guests how many there are
- * @param withoutBackups those of the deleted ones whose backups can be deleted, too
- * @param storages where those backups lie
- * @param servers storages of Proxmox Backup Server where it asks for the same
+ * @param guests the total number of guests
+ * @param withoutBackups the deletable guests whose backups can be deleted too
+ * @param storages the storages that hold those backups
+ * @param servers the Proxmox Backup Server storages on which the subject has the same privileges
  * @param pruned the storages on which the backups of all guests can be pruned, with the roles that allow it
  */
 record GuestReach(
@@ -48,7 +50,7 @@ record GuestReach(
         List<String> servers,
         SortedMap<String, Set<Held>> pruned) {
 
-    /** Where an entry is about all guests, and those to come. */
+    /** The paths on which an entry covers all current and future guests. */
     static final Set<String> EVERYWHERE = Set.of("/", "/pool", "/vms");
 
     static final String PRUNE = "Datastore.Allocate";
@@ -60,15 +62,16 @@ record GuestReach(
      * A privilege on guests.
      *
      * @param privilege its name
-     * @param on those on which it is held
-     * @param by the roles that give it
-     * @param limits the roles that give it to the user of a token with privilege separation, which has no more than he; else the same
+     * @param on the guests on which it is held
+     * @param by the roles that grant it
+     * @param limits for a token with privilege separation, the roles that grant it to the token's user; otherwise the
+     *     same as {@code by}
      */
     record Rights(String privilege, SortedSet<Integer> on, Set<Held> by, Set<Held> limits) {
 
         /**
-         * Whether it is about the cluster and not about something in it: a right on the only guest is not, but deletion in a pool
-         * that holds all guests is.
+         * Whether the privilege is cluster-wide. A privilege on the only guest is not, but deletion in a pool that
+         * contains all guests is.
          */
         boolean isEverywhere(int guests) {
             return isEverywhere(by, guests) && isEverywhere(limits, guests);
@@ -92,7 +95,11 @@ record GuestReach(
         }
     }
 
-    /** @param backupStorages the storages with backups, and their types */
+    /**
+     * Computes what a subject can delete, stop and prune.
+     *
+     * @param backupStorages the backup storages and their types
+     */
     static GuestReach of(
             Access access, Principal subject, List<Guest> guests, SortedMap<String, String> backupStorages) {
         Optional<Principal> owner = owner(access, subject);
@@ -137,7 +144,7 @@ record GuestReach(
                 pruned(access, subject, guests, backupStorages.keySet()));
     }
 
-    /** A storage that comes with a pool is that pool's own, unless the pool holds all guests. */
+    /** A storage in a pool is considered dedicated to that pool, unless the pool contains all guests. */
     private static SortedMap<String, Set<Held>> pruned(
             Access access, Principal subject, List<Guest> guests, Set<String> storages) {
         SortedMap<String, Set<Held>> pruned = new TreeMap<>();
@@ -159,7 +166,7 @@ record GuestReach(
         return pruned;
     }
 
-    /** Whose rights limit those of a token; root's have no limit. */
+    /** The user whose permissions limit a token; root imposes no limit. */
     private static Optional<Principal> owner(Access access, Principal subject) {
         return subject.kind() == Principal.Kind.TOKEN
                 ? access.config()
@@ -181,7 +188,7 @@ record GuestReach(
         }
     }
 
-    /** The roles by which somebody has a privilege. */
+    /** Collects the roles that grant a privilege. */
     private static void give(Access access, String privilege, Effective effective, Set<Held> roles) {
         effective.roles().values().stream()
                 .filter(held -> access.config()

@@ -17,10 +17,10 @@ import holdfast.policy.Policy;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** An account that may nothing still logs in, and sees who and what there is. */
+/** An account without permissions can still log in and list some users and resources. */
 @CheckInfo(
-        title = "Every user that can log in has a permission",
-        problem = "An enabled user has no right",
+        title = "Every enabled user has at least one permission",
+        problem = "An enabled user has no permissions",
         severity = Severity.LOW,
         tags = {"accounts", "hygiene"},
         references = {
@@ -42,11 +42,15 @@ public final class IdleUsers implements AccessCheck {
                 .map(user -> violationOf(access, user))
                 .toList();
         return idle.isEmpty()
-                ? pass("every user that can log in has a right")
-                : failFor("enabled users without any right", idle).expected("users that have something to do");
+                ? pass("every user that can log in has at least one permission")
+                : failFor("enabled users without permissions", idle)
+                        .expected("at least one permission for each enabled user");
     }
 
-    /** Whether somebody means a token of his to do something, of which access.ineffective-tokens tells: it stops with him. */
+    /**
+     * Whether the user has a token with ineffective entries, which access.ineffective-tokens reports. Disabling the
+     * user would also disable that token.
+     */
     private static boolean hasTokenForSomething(Access access, User user) {
         return access.liveTokens().stream()
                 .filter(token -> token.user().equals(user.id()))
@@ -65,7 +69,7 @@ public final class IdleUsers implements AccessCheck {
                 user.id(),
                 line(
                         user.line(),
-                        "user %s%s has no privilege anywhere"
+                        "user %s%s has no privileges on any path"
                                 .formatted(
                                         user.id(),
                                         access.config().groupsOf(user.id()).stream()
@@ -73,6 +77,6 @@ public final class IdleUsers implements AccessCheck {
                                                 .collect(Collectors.joining(", ", " (", ")"))
                                                 .replace(" ()", ""))),
                 PveumAdvice.modifyUser(user.id(), "--enable 0"),
-                "or, when nobody needs it: " + PveumAdvice.user("delete", user.id()));
+                "or delete the user if it is no longer needed: " + PveumAdvice.user("delete", user.id()));
     }
 }

@@ -25,10 +25,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** NoAccess holds only until an entry further down, or one for the user itself against one for its group, replaces it. */
+/**
+ * NoAccess is overridden by an entry on a deeper path. A group's NoAccess is also overridden by a member's own entry.
+ */
 @CheckInfo(
-        title = "NoAccess takes away what it is meant to",
-        problem = "NoAccess does not take away what it is meant to",
+        title = "NoAccess entries are not overridden",
+        problem = "A NoAccess entry is overridden by another ACL entry",
         severity = Severity.MEDIUM,
         tags = {"acl"},
         references = {
@@ -42,7 +44,7 @@ public final class IneffectiveNoAccess implements AccessCheck {
         return Access.judgeEverywhere(members, access -> judge(access));
     }
 
-    /** So many places are named of one entry. */
+    /** The maximum number of paths listed per entry. */
     private static final int PLACES = 4;
 
     private static Verdict judge(Access access) {
@@ -75,22 +77,22 @@ public final class IneffectiveNoAccess implements AccessCheck {
                                                             .map(Left::words)
                                                             .collect(Collectors.joining("; ")),
                                                     Plural.more(left.size(), PLACES))),
-                            "if the exception is not meant, take the entry away that gives it; if it is, accept it with a waiver",
+                            "remove the overriding entry, or waive the finding if the exception is intended",
                             isNeeded(access, grant, giving)
-                                    ? "leave the NoAccess: rights that are given there, or further up, would count without it"
-                                    : "it keeps nothing away, since nothing is given there or further up: "
+                                    ? "keep the NoAccess entry: it still blocks permissions granted on this path or above"
+                                    : "remove the NoAccess entry, because no permissions are granted on this path or above: "
                                             + PveumAdvice.deleteAcl(grant)));
                 }
             }
         }
         if (defeated.isEmpty()) {
-            return pass("%s", count(entries, "NoAccess entry holds", "NoAccess entries hold"));
+            return pass("%s", count(entries, "NoAccess entry is effective", "NoAccess entries are effective"));
         }
-        return failFor("NoAccess that an entry further down, or for the user itself, defeats", defeated)
-                .expected("nothing left below a NoAccess of whom it is meant for");
+        return failFor("NoAccess is overridden by a deeper or user-specific ACL entry", defeated)
+                .expected("no permissions for the subject on or below a NoAccess path");
     }
 
-    /** Whether something is given at its path, above it, or by the pool of what lies there: to whom does not matter. */
+    /** Whether any subject has an entry on the same path, above it, or on the pool of the guest or storage. */
     private static boolean isNeeded(Access access, Grant grant, Set<String> giving) {
         String path = grant.path();
         return Stream.concat(
@@ -106,10 +108,14 @@ public final class IneffectiveNoAccess implements AccessCheck {
                                 || pool.storages().stream().anyMatch(storage -> path.equals("/storage/" + storage)));
     }
 
-    /** @param where who, and at which path */
+    /**
+     * A permission that remains despite NoAccess.
+     *
+     * @param where the subject and path
+     */
     private record Left(Fault fault, String where, String words) {}
 
-    /** What those whom it is meant for may all the same, at its path and, where it counts there, below. */
+    /** The permissions that the entry's subjects still have on its path and, if it propagates, below it. */
     private static List<Left> left(Access access, Grant grant) {
         NavigableSet<String> paths = new TreeSet<>(List.of(grant.path()));
         if (grant.propagate()) {
@@ -132,7 +138,7 @@ public final class IneffectiveNoAccess implements AccessCheck {
                                     .with("path", path)
                                     .with("acl", effective.roles().values()),
                             "%s on %s".formatted(subject, path),
-                            "%s may do something on %s: %s"
+                            "%s still has access to %s: %s"
                                     .formatted(
                                             subject,
                                             path,

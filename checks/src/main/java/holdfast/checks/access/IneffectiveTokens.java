@@ -26,10 +26,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A token with privilege separation has what both it and its user are given: where its user lacks that, its entry is empty. */
+/**
+ * A token with privilege separation has only the privileges that its user also has. Entries beyond those have no
+ * effect.
+ */
 @CheckInfo(
-        title = "What a token is given, its user has too",
-        problem = "A token is given what its user lacks, and so may not do it",
+        title = "API token permissions are also granted to the token's user",
+        problem = "An API token's ACL entry has no effect because its user lacks the privileges",
         severity = Severity.LOW,
         tags = {"tokens", "hygiene"},
         references = {
@@ -49,13 +52,15 @@ public final class IneffectiveTokens implements AccessCheck {
             withoutEffect(access, token).forEach(grant -> empty.add(violationOf(access, token, grant)));
         }
         if (empty.isEmpty()) {
-            return pass("no token is given what its user lacks");
+            return pass("no API token has an ACL entry that its user's permissions cancel out");
         }
-        return failFor("tokens that are given what their users lack", empty)
-                .expected("for a token's user, too, what the token is given");
+        return failFor("token ACL entries that have no effect because the user lacks the privileges", empty)
+                .expected("the same permissions for a token and its user");
     }
 
-    /** A token's entries that count somewhere by themselves, and of which the user's own rights leave nothing anywhere. */
+    /**
+     * The token's entries that apply on some path, but of which the user's permissions leave no privilege on any path.
+     */
     static List<Grant> withoutEffect(Access access, Token token) {
         List<Grant> given = access.config().grants().stream()
                 .filter(grant -> grant.subject().equals(Principal.token(token.id())))
@@ -64,8 +69,8 @@ public final class IneffectiveTokens implements AccessCheck {
             return List.of();
         }
         if (!token.separated()) {
-            // Its entries do not count at all; they tell what somebody means it to do, and its user has to have that as
-            // well.
+            // Its entries are ignored, but they show what the token is meant to do, and its user needs those privileges
+            // too.
             Token separated = token.asSeparated();
             return withoutEffect(access.with(access.config().with(separated)), separated);
         }
@@ -97,27 +102,27 @@ public final class IneffectiveTokens implements AccessCheck {
                 "%s on %s".formatted(token.id(), grant.path()),
                 line(
                         grant.line(),
-                        "%s, without effect: its user %s has none of these privileges there"
+                        "%s has no effect: user %s has none of these privileges on that path"
                                 .formatted(grant.words(), token.user())),
                 needed(access, token, grant),
-                "where it is not: " + PveumAdvice.deleteAcl(grant));
+                "otherwise, remove the entry: " + PveumAdvice.deleteAcl(grant));
     }
 
     private static String needed(Access access, Token token, Grant grant) {
         Principal user = Principal.user(token.user());
         SortedMap<String, Boolean> roles = new TreeMap<>();
-        // An entry of his own replaces what he has there from above, or by a group.
+        // A user's own entry overrides roles inherited from above or from a group.
         access.permissions().at(user, grant.path()).roles().values().stream()
                 .filter(held -> held.pool().isEmpty())
                 .forEach(held -> roles.put(held.role(), held.propagate()));
         roles.put(grant.role(), grant.propagate());
         if (roles.containsKey(Privileges.NO_ACCESS)) {
-            return "where the token needs it, first look why %s has NoAccess there".formatted(token.user());
+            return "if the token needs the role, first find out why %s has NoAccess on that path"
+                    .formatted(token.user());
         }
         return grant.path().equals("/") && isAdministrative(access, grant)
-                ? "where the token is needed, it gets less than everything, and its user the same: "
-                        + PveumAdvice.narrow(grant)
-                : "where the token needs it, its user gets the same: "
+                ? "if the token is needed, grant it and its user a narrower role: " + PveumAdvice.narrow(grant)
+                : "if the token needs the role, grant it to the user too: "
                         + PveumAdvice.inOrder(roles.entrySet().stream()
                                 .map(role -> PveumAdvice.addAcl(grant.path(), user, role.getKey(), role.getValue()))
                                 .toList());

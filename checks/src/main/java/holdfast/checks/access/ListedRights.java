@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** What an access list gives to somebody, to be put in place before something broader is taken away. */
+/** A subject's permissions in the access list, which are added before broader ones are removed. */
 final class ListedRights {
 
     private ListedRights() {}
@@ -23,7 +23,7 @@ final class ListedRights {
                 .toList();
     }
 
-    /** Whether the list speaks of it as something that should exist. */
+    /** Whether the access list contains the subject. */
     static boolean knows(AccessList list, Principal subject) {
         return switch (subject.kind()) {
             case USER ->
@@ -35,15 +35,15 @@ final class ListedRights {
     }
 
     /**
-     * Puts its rights in place, with the roles of the list that they are of and that do not exist yet.
+     * Adds the subject's entries, and creates the roles from the list that they need.
      *
-     * @return why it cannot be done: there are none, or pveum would refuse one
+     * @return the reason if that is not possible: there are no entries, or pveum would reject one
      */
     static Optional<String> put(
             PermissionSimulation simulation, UserConfig config, AccessList list, Principal subject) {
         List<AclEntry> entries = of(list, subject);
         if (entries.stream().allMatch(entry -> entry.role().equals(Privileges.NO_ACCESS))) {
-            return Optional.of("the access list gives nothing to %s".formatted(subject));
+            return Optional.of("the access list grants no permissions to %s".formatted(subject));
         }
         for (String role : entries.stream().map(AclEntry::role).distinct().toList()) {
             Optional<SortedSet<String>> privileges = privileges(list, role);
@@ -65,7 +65,7 @@ final class ListedRights {
         return blocker;
     }
 
-    /** The privileges that the list gives to a role, where it has such a role. */
+    /** The privileges of a role in the list, if the list has that role. */
     static Optional<SortedSet<String>> privileges(AccessList list, String role) {
         return list.roles().stream()
                 .filter(entry -> entry.name().equals(role))
@@ -73,38 +73,37 @@ final class ListedRights {
                 .map(entry -> new TreeSet<>(entry.privileges()));
     }
 
-    /** Why pveum would refuse to make a role, or to give it these privileges. */
+    /** Returns why pveum would refuse to create the role or set these privileges. */
     static Optional<String> blocker(UserConfig config, String role, SortedSet<String> privileges) {
-        // It makes no role whose name begins as those of Proxmox VE do, and changes none of them.
+        // pveum neither creates roles with the reserved prefix nor modifies built-in roles.
         if (config.release().isBuiltIn(role) || PROXMOX.matcher(role).lookingAt()) {
-            return Optional.of("role %s is named like those that come with Proxmox VE, which pveum does not change"
-                    .formatted(role));
+            return Optional.of("pveum cannot change role %s: the name is reserved for built-in roles".formatted(role));
         }
         List<String> unknown = privileges.stream()
                 .filter(privilege -> !config.release().knows(privilege))
                 .toList();
         return unknown.isEmpty()
                 ? Optional.empty()
-                : Optional.of("the list gives role %s privileges that this release does not know: %s"
-                        .formatted(role, Access.names(unknown)));
+                : Optional.of(
+                        "role %s in the access list has privileges that this Proxmox VE version does not support: %s"
+                                .formatted(role, Access.names(unknown)));
     }
 
     private static final Pattern PROXMOX = Pattern.compile("PVE", Pattern.CASE_INSENSITIVE);
 
-    /** Why pveum would refuse to add an entry. */
+    /** Returns why pveum would refuse to add the entry. */
     static Optional<String> blocker(UserConfig config, AclEntry entry) {
-        String words =
-                "the entry of the access list %s on %s for %s".formatted(entry.role(), entry.path(), entry.subject());
+        String words = "access list entry %s on %s for %s".formatted(entry.role(), entry.path(), entry.subject());
         if (!config.exists(entry.subject())) {
-            return Optional.of("%s: there is no such %s"
+            return Optional.of("%s: the %s does not exist"
                     .formatted(words, entry.subject().kind().label()));
         }
         if (config.role(entry.role()).isEmpty()) {
-            return Optional.of("%s: there is no such role".formatted(words));
+            return Optional.of("%s: the role does not exist".formatted(words));
         }
         return AclPaths.isKnown(entry.path())
                 ? Optional.empty()
-                : Optional.of("%s: Proxmox VE asks for no such path".formatted(words));
+                : Optional.of("%s: the path is not valid in Proxmox VE".formatted(words));
     }
 
     static void add(PermissionSimulation simulation, List<AclEntry> entries) {

@@ -20,10 +20,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Proxmox VE locks second factors after too many wrong codes, and asks for them only after the right password. */
+/** Proxmox VE locks second factors after too many wrong codes, and prompts for a code only after a correct password. */
 @CheckInfo(
-        title = "Nobody's second factor is locked",
-        problem = "A second factor is locked",
+        title = "No user is locked out of two-factor authentication",
+        problem = "A user is locked out of two-factor authentication",
         severity = Severity.MEDIUM,
         tags = {"second-factor", "incident"},
         references = {
@@ -45,7 +45,7 @@ public final class LockedSecondFactor implements AccessCheck {
     private static Verdict judge(Access access) {
         return switch (access.files().factors()) {
             case Reading.Unknown<SecondFactors>(var why) ->
-                unknown("which second factors are locked could not be read: %s", why);
+                unknown("the two-factor lockout status could not be read: %s", why);
             case Reading.Known<SecondFactors>(var factors) -> judge(access, factors);
         };
     }
@@ -67,11 +67,11 @@ public final class LockedSecondFactor implements AccessCheck {
                                         .formatted(
                                                 user.id(),
                                                 all
-                                                        ? "every second factor is refused until %s"
+                                                        ? "all second factors are locked until %s"
                                                                 .formatted(Instant.ofEpochSecond(
                                                                         Math.min(own.lockedUntil(), 253_402_300_799L)))
-                                                        : "TOTP is refused until a recovery key was used")),
-                        "find out from where it was tried, and change the password if it was not %s: grep %s /var/log/pveproxy/access.log; journalctl -u pvedaemon -g 'authentication failure'"
+                                                        : "TOTP is locked until a recovery key is used")),
+                        "find the source of the attempts, and change the password if they were not made by %s: grep %s /var/log/pveproxy/access.log; journalctl -u pvedaemon -g 'authentication failure'"
                                 .formatted(user.id(), PveumAdvice.word(user.id())),
                         "pveum user tfa unlock %s".formatted(PveumAdvice.word(user.id()))));
             }
@@ -79,7 +79,7 @@ public final class LockedSecondFactor implements AccessCheck {
         if (locked.isEmpty()) {
             return pass("no second factor is locked");
         }
-        return failFor("too many wrong codes, and somebody knew the password: second factors are locked of", locked)
+        return failFor("users locked out after a correct password and too many wrong TFA codes", locked)
                 .expected("no locked second factors");
     }
 }

@@ -19,19 +19,19 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Who may less after a change of rights, by name: whoever says yes to it has to know. */
+/** Lists who loses which privileges through a change, so that the operator knows before confirming it. */
 final class Losses {
 
-    /** How many privileges of a place, and places, are named. */
+    /** The maximum number of paths, and of privileges per path, to list. */
     private static final int NAMED = 3;
 
     private Losses() {}
 
-    /** A sentence for each who loses something; those who lose the same stand together. */
+    /** Returns one note per loss. Accounts that lose the same privileges share a note. */
     static List<String> of(Access before, Access after) {
         SortedSet<Principal> touched = touched(before, after.config());
         if (before.isTooMuch(touched.size())) {
-            return List.of("%s may lose rights: %s"
+            return List.of("%s may lose permissions: %s"
                     .formatted(
                             count(touched.size(), "user or token", "users and tokens"),
                             names(touched.stream().map(Principal::toString).toList())));
@@ -54,10 +54,10 @@ final class Losses {
 
     private static String words(List<String> lost) {
         return lost.stream().limit(NAMED).collect(Collectors.joining("; "))
-                + (lost.size() > NAMED ? "; and rights on %d more paths".formatted(lost.size() - NAMED) : "");
+                + (lost.size() > NAMED ? "; and privileges on %d more paths".formatted(lost.size() - NAMED) : "");
     }
 
-    /** What it had and has not any more, such as {@code VM.Audit, VM.Console and 7 more on /vms/100}. */
+    /** The subject's lost privileges, such as {@code VM.Audit, VM.Console and 7 more on /vms/100}. */
     private static List<String> lost(Access before, Access after, Principal subject) {
         List<String> lost = new ArrayList<>();
         for (String place : before.places()) {
@@ -72,7 +72,7 @@ final class Losses {
         return lost;
     }
 
-    /** Users and tokens whose entries, roles or privilege separation differ, also by a group. */
+    /** The users and tokens whose entries, roles or privilege separation change, directly or through a group. */
     private static SortedSet<Principal> touched(Access before, UserConfig after) {
         Set<Grant> old = new HashSet<>(before.config().grants());
         Set<Grant> same = new HashSet<>(after.grants());

@@ -5,11 +5,11 @@ import holdfast.check.Verdict;
 import java.util.List;
 
 /**
- * What a fix does about a finding, and what a person does by hand: one and the same. Where the fix refuses, its reason
- * holds for a person, too, so the steps that it names instead are the only ones that are advised.
+ * A finding's fix together with the equivalent manual commands. The reason for refusing a fix also applies to a manual
+ * change, so the refusal's steps replace all other advice.
  *
- * @param remedy what the fix does; a refusal without steps leaves the finding's own commands to a person
- * @param commands what one types for the same changes; empty where the finding's own advice says it
+ * @param remedy the fix; a refusal without steps keeps the finding's own advice
+ * @param commands the equivalent manual commands; empty if the finding's own advice covers them
  */
 record Mending(Remedy remedy, List<String> commands) {
     Mending {

@@ -28,10 +28,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 
-/** What does not exist today may tomorrow, and gets the rights that wait for it. */
+/** An object that is later created with the same name inherits the orphaned permissions. */
 @CheckInfo(
-        title = "ACL entries and memberships are only for what exists",
-        problem = "ACL entries or memberships are for what does not exist",
+        title = "No orphaned ACL entries or group memberships",
+        problem = "ACL entries or group memberships refer to nonexistent objects",
         severity = Severity.LOW,
         tags = {"acl", "hygiene"},
         references = {
@@ -56,7 +56,7 @@ public final class OrphanedAcls implements AccessCheck {
         for (Grant grant : config.grants()) {
             Optional<String> gone = config.exists(grant.subject())
                     ? goneBelow(access, grant.path()).filter(why -> !isToBeMade(config, grant))
-                    : Optional.of("there is no %s %s"
+                    : Optional.of("%s %s does not exist"
                             .formatted(
                                     grant.subject().kind().label(),
                                     grant.subject().id()));
@@ -77,7 +77,7 @@ public final class OrphanedAcls implements AccessCheck {
                     orphans.add(violation(
                             Fault.of("member-without-user", member).with("group", group.name()),
                             "%s in @%s".formatted(member, group.name()),
-                            line(group.line(), "group %s: there is no user %s".formatted(group.name(), member)),
+                            line(group.line(), "group %s: user %s does not exist".formatted(group.name(), member)),
                             forget(member)));
                     changes.add(PveumFix.forgetUser(member));
                     touched.add(member);
@@ -86,34 +86,34 @@ public final class OrphanedAcls implements AccessCheck {
         }
         for (Dropped dropped : config.dropped()) {
             if (dropped.kind() == Dropped.Kind.ENTRY_OF_NO_TOKEN) {
-                orphans.add(
-                        violation(
-                                Fault.of(dropped.key(), String.join(":", dropped.values())),
-                                dropped.why(),
-                                line(dropped.line(), dropped.why()),
-                                "Proxmox VE leaves such an entry out when it writes the file next, as with: pveum user modify root@pam"));
+                orphans.add(violation(
+                        Fault.of(dropped.key(), String.join(":", dropped.values())),
+                        dropped.why(),
+                        line(dropped.line(), dropped.why()),
+                        "make Proxmox VE rewrite user.cfg, which drops the entry: pveum user modify root@pam"));
             }
         }
         if (!orphans.isEmpty()) {
             if (changes.isEmpty()) {
-                changes.add(PveumFix.writeAnew("without entries for tokens that do not exist"));
+                changes.add(PveumFix.writeAnew("without the entries for nonexistent tokens"));
             }
             return Mending.of(
                             PveumFix.remedy(
                                     access,
                                     PveumFix.odd(List.copyOf(touched)),
                                     List.copyOf(changes),
-                                    "an undo brings back entries on paths that are gone; those of users, groups and tokens that do not exist gave nothing to anybody, and stay away"))
-                    .on(failFor("rights that wait for what does not exist", orphans)
-                            .expected("entries for users, groups, tokens and paths that exist"));
+                                    "an undo restores entries on deleted paths, but not the ineffective entries of nonexistent users, groups and tokens"))
+                    .on(failFor("permissions that refer to nonexistent objects", orphans)
+                            .expected("ACL entries only for existing users, groups, tokens and paths"));
         }
         return unread.<Verdict>map(why -> unknown("%s", why))
-                .orElseGet(() -> pass(
-                        "%s, and what each speaks of exists",
-                        count(config.grants().size(), "ACL entry", "ACL entries")));
+                .orElseGet(() -> pass("%s, none orphaned", count(config.grants().size(), "ACL entry", "ACL entries")));
     }
 
-    /** Whoever is to make a guest of that number is given the right to before it is there (pve-docs, qm(1): VM.Allocate). */
+    /**
+     * To create a guest with a given ID, a user needs the permission before the guest exists (pve-docs, qm(1):
+     * VM.Allocate).
+     */
     private static boolean isToBeMade(UserConfig config, Grant grant) {
         return grant.path().startsWith("/vms/")
                 && config.role(grant.role())
@@ -121,14 +121,14 @@ public final class OrphanedAcls implements AccessCheck {
                         .isPresent();
     }
 
-    /** Why nothing is where the path leads. */
+    /** Returns why the path refers to nothing. */
     private static Optional<String> goneBelow(Access access, String path) {
         String[] part = path.split("/", -1);
         if (path.equals("/")) {
             return Optional.empty();
         }
         if (!ROOTS.contains(part[1])) {
-            return Optional.of("Proxmox VE asks for no such path");
+            return Optional.of("the path is not valid in Proxmox VE");
         }
         if (part.length < 3) {
             return Optional.empty();
@@ -136,34 +136,37 @@ public final class OrphanedAcls implements AccessCheck {
         return switch (part[1]) {
             case "vms" ->
                 part[2].matches("\\d{1,9}") && !access.files().mayHaveGuest(Integer.parseInt(part[2]))
-                        ? Optional.of("there is no guest %s".formatted(part[2]))
+                        ? Optional.of("guest %s does not exist".formatted(part[2]))
                         : Optional.empty();
             case "pool" ->
                 access.config().pools().containsKey(path.substring("/pool/".length()))
                         ? Optional.empty()
-                        : Optional.of("there is no pool %s".formatted(path.substring("/pool/".length())));
+                        : Optional.of("pool %s does not exist".formatted(path.substring("/pool/".length())));
             case "storage" ->
                 access.files().storages() instanceof Reading.Known<SortedSet<String>>(var storages)
                                 && !storages.contains(part[2])
-                        ? Optional.of("there is no storage %s".formatted(part[2]))
+                        ? Optional.of("storage %s does not exist".formatted(part[2]))
                         : Optional.empty();
             case "access" -> goneBelowAccess(access, part);
             case "nodes" ->
                 access.nodes().isEmpty() || access.nodes().contains(part[2])
                         ? Optional.empty()
-                        : Optional.of("there is no node %s".formatted(part[2]));
+                        : Optional.of("node %s does not exist".formatted(part[2]));
             default ->
                 part.length > 3
                                 && access.files().resources() instanceof Reading.Known<SortedSet<String>>(var known)
                                 && isListed(part)
                                 && !known.contains("/%s/%s/%s".formatted(part[1], part[2], part[3]))
-                        ? Optional.of("there is no %s %s"
+                        ? Optional.of("%s %s does not exist"
                                 .formatted(part[2].equals("zones") ? "SDN zone" : part[1] + " " + part[2], part[3]))
                         : Optional.empty();
         };
     }
 
-    /** Whether all of the kind are known: every mapped device, and of SDN what has a file of its own and is not built in. */
+    /**
+     * Whether all objects of this kind are known: mapped devices, and SDN objects that have their own file and are not
+     * built in.
+     */
     private static boolean isListed(String[] part) {
         return part[1].equals("mapping")
                 || (SDN.contains(part[2]) && !part[3].equals("localnetwork") && !part[3].equals("pve"));
@@ -175,36 +178,39 @@ public final class OrphanedAcls implements AccessCheck {
         if (part[2].equals("groups")) {
             return part.length < 4 || access.config().groups().containsKey(part[3])
                     ? Optional.empty()
-                    : Optional.of("there is no group %s".formatted(part[3]));
+                    : Optional.of("group %s does not exist".formatted(part[3]));
         }
         if (part[2].equals("realm")) {
             return part.length < 4 || access.files().realm(part[3]).isPresent()
                     ? Optional.empty()
-                    : Optional.of("there is no realm %s".formatted(part[3]));
+                    : Optional.of("realm %s does not exist".formatted(part[3]));
         }
-        return Optional.of("Proxmox VE asks for no such path");
+        return Optional.of("the path is not valid in Proxmox VE");
     }
 
-    /** Without the lists it is not known whether a guest or a storage exists. */
+    /** Returns why it is unknown whether the object at the path exists. */
     private static Optional<String> unread(Access access, String path) {
         if (path.startsWith("/vms/") && access.files().guests() instanceof Reading.Unknown<List<Guest>>(var why)) {
-            return Optional.of("which guests exist could not be read: " + why);
+            return Optional.of("the list of guests could not be read: " + why);
         }
         if (path.startsWith("/storage/")
                 && access.files().storages() instanceof Reading.Unknown<SortedSet<String>>(var why)) {
-            return Optional.of("which storages exist could not be read: " + why);
+            return Optional.of("the list of storages could not be read: " + why);
         }
         String[] part = path.split("/", -1);
         if (part.length > 3
                 && Set.of("mapping", "sdn").contains(part[1])
                 && isListed(part)
                 && access.files().resources() instanceof Reading.Unknown<SortedSet<String>>(var why)) {
-            return Optional.of("which devices are mapped and which SDN zones exist could not be read: " + why);
+            return Optional.of("the mapped devices and SDN zones could not be read: " + why);
         }
         return Optional.empty();
     }
 
-    /** pveum refuses to touch an entry whose user or group does not exist; deleting one takes its entries along. */
+    /**
+     * pveum refuses to change an entry whose user or group does not exist, but deleting a user or group removes its
+     * entries.
+     */
     private static String mends(UserConfig config, Grant grant) {
         if (config.exists(grant.subject())) {
             return PveumAdvice.deleteAcl(grant);
@@ -217,7 +223,7 @@ public final class OrphanedAcls implements AccessCheck {
 
     private static Change change(UserConfig config, Grant grant) {
         if (config.exists(grant.subject())) {
-            // pveum adds no entry on a path that Proxmox VE does not ask for.
+            // pveum cannot add an entry on an invalid path.
             String root = grant.path().split("/", -1)[1];
             return PveumFix.deleteEntry(
                     grant, ROOTS.contains(root) && !grant.path().matches("/access/(?!groups|realm(/|$)).*"));

@@ -21,16 +21,16 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Changes of rights, each made to a user.cfg in mind at the moment when it is planned: what the cluster would look like
- * afterwards can be judged before anything is done. The changes come in the order in which nobody loses what he is to keep:
- * roles, entries that are added, tokens that are separated, entries that go.
+ * Applies planned permission changes to an in-memory user.cfg, so that the result can be evaluated before anything is
+ * changed. The changes are ordered so that no account temporarily loses a permission: roles, added entries, privilege
+ * separation, removed entries.
  */
 final class PermissionSimulation {
 
-    /** Each command takes a second or so, and is a line of the plan. */
+    /** Each command takes about a second and is one line of the plan. */
     private static final int MOST = 200;
 
-    /** More than so many commands are not typed. */
+    /** The maximum number of commands suggested for manual use. */
     private static final int TYPED = 20;
 
     private final UserConfig before;
@@ -43,7 +43,7 @@ final class PermissionSimulation {
     private final Set<Change> removed = new LinkedHashSet<>();
     private final Set<String> touched = new LinkedHashSet<>();
 
-    /** The same as a person types it: roles, what each is given, and what goes. */
+    /** The same changes as manual commands: roles, added entries per subject, and removals. */
     private final List<String> forming = new ArrayList<>();
 
     private final Map<Principal, List<String>> giving = new LinkedHashMap<>();
@@ -51,7 +51,7 @@ final class PermissionSimulation {
     private final Set<Token> separating = new LinkedHashSet<>();
     private final Set<Grant> going = new LinkedHashSet<>();
 
-    /** What tells entries apart: of two the later counts. */
+    /** Identifies an entry. Of two entries with the same key, the later one applies. */
     private record Place(String path, Principal subject, String role) {
         static Place of(Grant grant) {
             return new Place(grant.path(), grant.subject(), grant.role());
@@ -65,7 +65,7 @@ final class PermissionSimulation {
         before.grants().forEach(grant -> grants.put(Place.of(grant), grant));
     }
 
-    /** Makes a role, or gives it other privileges; it is none of those that come with Proxmox VE. */
+    /** Creates a custom role or sets its privileges. */
     void role(String name, SortedSet<String> privileges) {
         ofRoles.add(PveumFix.setRole(name, privileges, before.role(name)));
         forming.add(PveumAdvice.role(before.role(name).isPresent() ? "modify" : "add", name, privileges));
@@ -73,7 +73,7 @@ final class PermissionSimulation {
         roles.put(name, new Role(name, privileges, new TreeSet<>(), /* builtIn= */ false, 0));
     }
 
-    /** Puts an entry there, or lets one count below or not; nothing where it is there already. */
+    /** Adds an entry or changes its propagation. Does nothing if the entry already exists. */
     void add(String path, Principal subject, String role, boolean propagate) {
         Grant wanted = new Grant(path, subject, role, propagate, 0);
         Optional<Grant> there = Optional.ofNullable(grants.get(Place.of(wanted)));
@@ -88,7 +88,7 @@ final class PermissionSimulation {
         grants.put(Place.of(wanted), wanted);
     }
 
-    /** Takes an entry away that is there. */
+    /** Removes an existing entry. */
     void remove(Grant grant) {
         removed.add(PveumFix.removeEntry(grant));
         going.add(grant);
@@ -97,7 +97,7 @@ final class PermissionSimulation {
         grants.remove(Place.of(grant));
     }
 
-    /** Gives a token only what it is given itself. */
+    /** Enables privilege separation for a token. */
     void separate(Token token) {
         separated.add(PveumFix.separate(token));
         separating.add(token);
@@ -105,7 +105,7 @@ final class PermissionSimulation {
         tokens.put(token.id(), token.asSeparated());
     }
 
-    /** What user.cfg would say. */
+    /** The resulting user.cfg. */
     UserConfig after() {
         return new UserConfig(
                 before.release(),
@@ -119,11 +119,14 @@ final class PermissionSimulation {
                 before.ownNames());
     }
 
-    /** What does all of it; refused where a name goes into no command, or where it is more than can be overlooked. */
+    /**
+     * Returns the fix for all changes. It is refused if a name is unsafe in a command, or if there are too many changes
+     * to review.
+     */
     Mending mending(Access access, List<String> notes) {
         List<Change> all = new ArrayList<>(ofRoles);
         for (Map.Entry<Principal, Change.Run> entry : added) {
-            // A rollback that cannot switch the separation off again must not leave the token without permissions.
+            // A rollback that cannot disable privilege separation again must not leave the token without permissions.
             boolean needed = access.files().knownTokenPolicy().requireSeparation()
                     && separating.stream()
                             .anyMatch(token -> Principal.token(token.id()).equals(entry.getKey()));
@@ -133,9 +136,9 @@ final class PermissionSimulation {
         all.addAll(removed);
         if (all.size() > MOST) {
             return Mending.refused(
-                    "it takes %d commands, more than anybody reads before saying yes".formatted(all.size()),
-                    "look at what differs: holdfast access diff",
-                    "approve what is right as it is, with holdfast access export, and scan again");
+                    "the fix requires %d commands, too many to review".formatted(all.size()),
+                    "review the differences: holdfast access diff",
+                    "approve the intended changes with 'holdfast access export', then scan again");
         }
         List<String> undo =
                 PveumFix.undoNotes(access, List.copyOf(separating), (policy, token) -> policy.againstFullPrivileges());
@@ -149,9 +152,9 @@ final class PermissionSimulation {
     }
 
     /**
-     * Lines that stop at their first failure: one for each, or one for all where somebody loses what another line gives.
-     * Whoever loses an entry has been seen to have what he is given, and a token that lacks its own rights gets those of its
-     * user back.
+     * Command lines that stop at the first failure: one per subject, or a single one if entries are removed or roles
+     * change. Replacement permissions are verified before an entry is removed, and privilege separation is disabled
+     * again if a token lacks its own permissions.
      */
     private List<String> typed(Permissions after) {
         Map<Principal, List<String>> lines = new LinkedHashMap<>();
@@ -176,11 +179,11 @@ final class PermissionSimulation {
                 .forEach(subject -> given(after, subject).ifPresent(commands::add));
         going.forEach(grant -> commands.add(PveumAdvice.deleteAcl(grant)));
         return commands.size() > TYPED
-                ? List.of("%d commands in this order: holdfast fix --check shows them".formatted(commands.size()))
+                ? List.of("review the %d required commands: holdfast fix --check".formatted(commands.size()))
                 : List.of(PveumAdvice.inOrder(commands));
     }
 
-    /** What shows one of the rights that somebody has by an entry of his own. */
+    /** A command that verifies one of the privileges that the subject has from its own entries. */
     private Optional<String> given(Permissions after, Principal subject) {
         return grants.values().stream()
                 .filter(grant -> grant.subject().equals(subject))

@@ -17,21 +17,22 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The ways in which somebody who is no administrator on {@code /} can get more rights by calls of the API that he may
- * make (pve-access-control 9.1, src/PVE/API2 and the check {@code userid-group} in RPCEnvironment.pm; the same since 8.0):
+ * Finds how an account that is not an administrator on {@code /} can gain privileges through permitted API calls
+ * (pve-access-control 9.1, src/PVE/API2 and the check {@code userid-group} in RPCEnvironment.pm; unchanged since 8.0):
  *
  * <ul>
- *   <li>Who may modify a user ({@code User.Modify} on {@code /access/groups}, or on one of his groups) may make him a
- *       token without privilege separation (User.pm, generate_token), and so has every right of his; that he is disabled
- *       helps nothing, since the same privilege enables him. {@code root@pam} is no exception there, as it is for
- *       passwords and second factors. A new password asks for {@code Realm.AllocateUser} beside that, and opens no more.
- *   <li>Who may modify a user and a group puts the one into the other (User.pm, update_user), and with {@code
- *       Realm.AllocateUser} a new user of his own (create_user).
- *   <li>{@code Permissions.Modify} on a path gives any role there to anybody (ACL.pm). {@code Pool.Allocate},
- *       {@code VM.Allocate} and {@code Datastore.Allocate} give only what their holder has himself.
- *   <li>{@code Sys.Modify} on {@code /access} changes any role that does not come with Proxmox VE (Role.pm).
- *   <li>{@code Realm.Allocate} on {@code /access/realm} points a realm at another server, which says who its users are
- *       (Domains.pm).
+ *   <li>{@code User.Modify} on {@code /access/groups}, or on one of a user's groups, allows creating a token without
+ *   privilege separation for that user (User.pm, generate_token), which has all of the user's privileges. Disabling the
+ *   user does not help, because the same privilege can enable it. {@code root@pam} is not exempt, as it is for
+ *   passwords and second factors. Setting a password also requires {@code Realm.AllocateUser}, and gains nothing more.
+ *   <li>An account that can modify both a user and a group can add the user to the group (User.pm, update_user). With
+ *   {@code Realm.AllocateUser} it can also create a new member (create_user).
+ *   <li>{@code Permissions.Modify} on a path allows assigning any role on it to any subject (ACL.pm).
+ *   {@code Pool.Allocate}, {@code VM.Allocate} and {@code Datastore.Allocate} only allow passing on the holder's own
+ *   privileges.
+ *   <li>{@code Sys.Modify} on {@code /access} allows changing any custom role (Role.pm).
+ *   <li>{@code Realm.Allocate} on {@code /access/realm} allows pointing a realm at another server, which then
+ *   authenticates its users (Domains.pm).
  * </ul>
  */
 final class PrivilegeEscalation {
@@ -55,14 +56,17 @@ final class PrivilegeEscalation {
         }
     }
 
-    /** Without one of these there is no way. */
+    /** Every method requires one of these privileges. */
     private static final Set<String> OPENING =
             Set.of("Permissions.Modify", "Realm.Allocate", "Sys.Modify", "User.Modify");
 
     private final Access access;
     private final UserConfig config;
 
-    /** Whom an entry gives one of these, wherever, with the members of groups: of thousands of users these are a few. */
+    /**
+     * The subjects that have one of these privileges on any path, including group members. They are usually a few among
+     * thousands.
+     */
     private final Set<Principal> given = new HashSet<>();
 
     PrivilegeEscalation(Access access) {
@@ -72,14 +76,14 @@ final class PrivilegeEscalation {
             boolean opens = config.role(grant.role())
                     .filter(role -> role.privileges().stream().anyMatch(OPENING::contains))
                     .isPresent();
-            // A group that has a thousand entries is looked into once.
+            // Expand each group only once, even if it has a thousand entries.
             if (opens && given.add(grant.subject()) && grant.subject().kind() == Principal.Kind.GROUP) {
                 access.permissions().usersBehind(grant.subject()).forEach(user -> given.add(Principal.user(user)));
             }
         }
     }
 
-    /** Whose ways are looked for: users and tokens that exist, without {@code root@pam}. */
+    /** The accounts to examine: existing users and tokens, except {@code root@pam}. */
     List<Principal> subjects() {
         List<Principal> subjects = new ArrayList<>();
         config.users().keySet().stream()
@@ -87,13 +91,13 @@ final class PrivilegeEscalation {
                 .forEach(user -> subjects.add(Principal.user(user)));
         config.tokens().values().stream()
                 .filter(token -> !token.isExpired(access.now()))
-                // Without privilege separation it is its user under another name.
+                // A token without privilege separation counts as its user.
                 .filter(token -> token.separated() || token.user().equals(UserConfig.ROOT))
                 .forEach(token -> subjects.add(Principal.token(token.id())));
         return subjects;
     }
 
-    /** All ways of one of the {@link #subjects}; none for who is an administrator already. */
+    /** Returns the escalation methods of one of the {@link #subjects}; none for an administrator. */
     List<Way> of(Principal subject) {
         if (!given.contains(subject) || access.isAdministrative(subject)) {
             return List.of();
@@ -109,18 +113,18 @@ final class PrivilegeEscalation {
                         "Sys.Modify",
                         "/access",
                         roles,
-                        "it may put every privilege into a role, one of its own among them",
+                        "can add any privilege to any custom role, including its own",
                         true)));
         realms(subject, ways);
         return ways;
     }
 
-    /** Whether it can get every right. */
+    /** Whether the subject can obtain all privileges. */
     boolean isTotal(Principal subject) {
         return of(subject).stream().anyMatch(Way::total);
     }
 
-    /** All users at once. */
+    /** Escalation through the privilege to modify all users. */
     private boolean users(Principal subject, List<Way> ways) {
         Optional<List<Held>> roles = held(subject, GROUPS, "User.Modify");
         roles.ifPresent(held -> ways.add(new Way(
@@ -128,12 +132,12 @@ final class PrivilegeEscalation {
                 "User.Modify",
                 GROUPS,
                 held,
-                "it may make a token of any user, root@pam too, without privilege separation, and put any user into any group",
+                "can create a token without privilege separation for any user, including root@pam, and add any user to any group",
                 true)));
         return roles.isPresent();
     }
 
-    /** The members of some groups, and whoever can be put into them. */
+    /** Escalation through the members of managed groups, and through users that can be added to them. */
     private void groups(Principal subject, List<Way> ways) {
         List<Group> managed = config.groups().values().stream()
                 .filter(group -> access.permissions()
@@ -155,8 +159,7 @@ final class PrivilegeEscalation {
                         GROUPS + "/" + managed.get(0).name(),
                         held(subject, GROUPS + "/" + managed.get(0).name(), "User.Modify")
                                 .orElse(List.of()),
-                        "it may make the user %s, who does not exist and for whom %s waits"
-                                .formatted(gain.of(), gain.what()),
+                        "can create the nonexistent user %s, which would inherit %s".formatted(gain.of(), gain.what()),
                         false)));
         for (Group group : managed) {
             String path = GROUPS + "/" + group.name();
@@ -170,12 +173,12 @@ final class PrivilegeEscalation {
                             "User.Modify",
                             path,
                             held,
-                            "it may make a token of %s, %s, without privilege separation"
+                            "can create a token without privilege separation for %s, %s"
                                     .formatted(
                                             gain.of(),
                                             gain.total()
                                                     ? "an administrator in that group"
-                                                    : "a member of that group who has " + gain.what()),
+                                                    : "a group member who has " + gain.what()),
                             gain.total()));
             token.ifPresent(ways::add);
             gains.of(Principal.group(group.name()))
@@ -191,20 +194,20 @@ final class PrivilegeEscalation {
                                     held,
                                     who
                                             + (gain.total()
-                                                    ? " that group of administrators"
+                                                    ? " that administrator group"
                                                     : " that group, which has " + gain.what()),
                                     gain.total())))
                     .ifPresent(ways::add);
         }
     }
 
-    /** Who can come into a group that it manages: somebody whom it manages, or a user that it makes. */
+    /** Describes who can be added to a managed group: a managed user or a newly created one. */
     private Optional<String> newcomer(Principal subject, NavigableSet<String> reachable) {
         if (!reachable.isEmpty()) {
-            return Optional.of("it may put %s into".formatted(reachable.first()));
+            return Optional.of("can add %s to".formatted(reachable.first()));
         }
         return access.files().realms().keySet().stream().anyMatch(realm -> makesUsers(subject, realm))
-                ? Optional.of("it may make a user of its own in")
+                ? Optional.of("can create a user in")
                 : Optional.empty();
     }
 
@@ -212,7 +215,9 @@ final class PrivilegeEscalation {
         return access.permissions().at(subject, REALMS + "/" + realm).has("Realm.AllocateUser");
     }
 
-    /** A user who does not exist, and whom entries wait for: who makes him, in a group that he manages, has them. */
+    /**
+     * Finds a nonexistent user with orphaned entries. Creating that user in a managed group gains those permissions.
+     */
     private Optional<Gains.Gain> awaited(Principal subject, Gains gains) {
         return gains.best(Stream.concat(
                         config.grants().stream()
@@ -226,7 +231,7 @@ final class PrivilegeEscalation {
                 .filter(named -> makesUsers(subject, named.realm())));
     }
 
-    /** Paths where it may give roles and does not have everything yet; the topmost of each branch. */
+    /** The topmost paths on which the subject can assign roles and does not have all privileges yet. */
     private void acl(Principal subject, List<Way> ways) {
         NavigableSet<String> paths =
                 new TreeSet<>(config.grants().stream().map(Grant::path).toList());
@@ -237,7 +242,7 @@ final class PrivilegeEscalation {
             }
             Effective effective = access.permissions().at(subject, path);
             List<Held> giving = held(subject, path, "Permissions.Modify").orElse(List.of());
-            // What comes through a pool is told of the pool.
+            // Permissions inherited from a pool are reported on the pool.
             if (giving.stream().allMatch(held -> held.pool().isPresent())) {
                 continue;
             }
@@ -253,15 +258,15 @@ final class PrivilegeEscalation {
                         path,
                         giving,
                         overUsers
-                                ? "it may give itself User.Modify there, and with it a token of any user"
-                                : "it may give itself every role there",
+                                ? "can grant itself User.Modify on that path, and then create a token for any user"
+                                : "can grant itself any role on that path",
                         overUsers));
                 above = path;
             }
         }
     }
 
-    /** Users of realms whose server it can choose; pam and pve ask none. */
+    /** Escalation through realms whose server the subject can change. The pam and pve realms have no server. */
     private void realms(Principal subject, List<Way> ways) {
         held(subject, REALMS, "Realm.Allocate").ifPresent(roles -> {
             List<User> users = config.users().values().stream()
@@ -276,7 +281,7 @@ final class PrivilegeEscalation {
                         "Realm.Allocate",
                         REALMS,
                         roles,
-                        "it may point a realm at a server of its own, and log in as %s"
+                        "can point a realm at another server and log in as %s"
                                 .formatted(Access.names(
                                         users.stream().map(User::id).toList())),
                         users.stream().anyMatch(user -> access.isAdministrative(Principal.user(user.id())))));
@@ -284,7 +289,7 @@ final class PrivilegeEscalation {
         });
     }
 
-    /** The roles that give it the privilege at the path; empty where it does not have it. */
+    /** The roles that grant the subject the privilege on the path; empty if it lacks the privilege. */
     private Optional<List<Held>> held(Principal subject, String path, String privilege) {
         Effective effective = access.permissions().at(subject, path);
         return effective.has(privilege)

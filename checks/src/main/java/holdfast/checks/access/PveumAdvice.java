@@ -16,12 +16,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The commands of pveum(1) that mend findings, as one types them. Their forms are those of Proxmox VE 8 and 9. */
+/** The pveum(1) commands suggested for fixing findings manually, in the syntax of Proxmox VE 8 and 9. */
 final class PveumAdvice {
 
     private PveumAdvice() {}
 
-    /** One word of a shell. A name with control characters is shown, and would not be found. */
+    /** Quotes a shell word. Control characters are made visible, so a name that contains them will not match. */
     static String word(String text) {
         return Shell.quote(Clean.line(text));
     }
@@ -34,12 +34,12 @@ final class PveumAdvice {
         return "%s %s".formatted(user("modify", user), options);
     }
 
-    /** One line that ends with the first command that fails: what was to come before has not happened then. */
+    /** Joins commands into one line that stops at the first failure, because later commands depend on earlier ones. */
     static String inOrder(List<String> commands) {
         return String.join(" && ", commands);
     }
 
-    /** With its entries, which Proxmox VE would leave in the file for a token of the same name. */
+    /** Removes a token and its ACL entries, which Proxmox VE would otherwise leave for a new token of the same name. */
     static String removeToken(UserConfig config, Token token) {
         return inOrder(Stream.concat(
                         config.grants().stream()
@@ -49,7 +49,10 @@ final class PveumAdvice {
                 .toList());
     }
 
-    /** Ends well only where a user or token has a privilege at a path; empty for a group, which pveum does not ask for. */
+    /**
+     * A command that succeeds only if a user or token has the privilege on the path; empty for a group, which pveum
+     * cannot query.
+     */
     static Stream<String> proof(Principal subject, String path, String privilege) {
         return subject.kind() == Principal.Kind.GROUP
                 ? Stream.empty()
@@ -63,7 +66,7 @@ final class PveumAdvice {
                                 word('"' + privilege + '"')));
     }
 
-    /** Gives something narrower, which a person has to name, and takes the entry away only when that holds. */
+    /** Adds a narrower entry, which the operator must fill in, and removes the old one only after verifying it. */
     static String narrow(Grant grant) {
         return inOrder(Stream.of(
                         Stream.of(addAcl("PATH", grant.subject(), "ROLE", true)),
@@ -74,8 +77,8 @@ final class PveumAdvice {
     }
 
     /**
-     * The advice with each user's name as Proxmox VE has it, and in a locale in which pveum understands it: in another one
-     * every letter outside of ASCII becomes U+FFFD.
+     * Rewrites advice to spell user names as Proxmox VE does, with a locale in which pveum understands them. In other
+     * locales, every non-ASCII character becomes U+FFFD.
      */
     static String typed(String advice, Map<String, String> ownNames) {
         if (!advice.contains(PVEUM)) {
@@ -87,7 +90,7 @@ final class PveumAdvice {
                     "'" + Pattern.quote(name.getKey()) + "(?=[A-Za-z0-9._!-]+')",
                     Matcher.quoteReplacement("'" + Shell.visible(name.getValue())));
         }
-        // A command with a comment has its locale, and the comment may speak of pveum.
+        // A command that sets a comment already has the locale, and the comment may mention pveum.
         return typed.contains(Pveum.LOCALE) || typed.chars().allMatch(character -> character < 0x80)
                 ? typed
                 : typed.replace(PVEUM, Pveum.LOCALE + PVEUM);
@@ -99,14 +102,18 @@ final class PveumAdvice {
         return Pveum.modifyToken(Clean.line(token.user()), Clean.line(token.name()), options);
     }
 
-    /** The option with the moment that lies so many days ahead when the command is run, or as far as the policy allows. */
+    /** The option for an expiry this many days after the command is run, limited by the token policy. */
     static String expireIn(int days, TokenPolicy policy) {
         Duration allowed = policy.limit(Duration.ofDays(days));
         return "--expire \"$(date -d '+%s' +%%s)\""
                 .formatted(allowed.toDays() == days ? days + " days" : allowed.toSeconds() + " seconds");
     }
 
-    /** @param verb {@code add} or {@code modify} */
+    /**
+     * Creates or modifies a role.
+     *
+     * @param verb {@code add} or {@code modify}
+     */
     static String role(String verb, String role, Collection<String> privileges) {
         return "pveum role %s %s%s"
                 .formatted(
@@ -121,7 +128,7 @@ final class PveumAdvice {
         return Pveum.modifyAcl(Clean.line(path), shown(subject), Clean.line(role), propagate);
     }
 
-    /** The options that say whose entry it is, and of which role. */
+    /** The options that specify an entry's subject and role. */
     static String holder(Principal subject, String role) {
         return Pveum.holder(shown(subject), Clean.line(role));
     }

@@ -25,20 +25,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Changes of users and rights by pveum(1), which locks, checks and writes {@code user.cfg}. Each looks first whether what was
- * read is still there, and does nothing where it is not.
+ * Changes users and permissions with pveum(1), which locks, validates and writes {@code user.cfg}. Each change first
+ * checks that the scanned state still applies, and does nothing otherwise.
  */
 final class PveumFix {
 
     /** One Perl process takes half a second on an idle node; each change starts several. */
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** Nothing that awk, a shell or pveum's options could take for something else. */
+    /** Excludes characters that awk, a shell or pveum's option parser could misinterpret. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.@!+-]{0,999}");
 
     private static final Pattern COMMENT = Pattern.compile("[^\\p{Cntrl}]*");
 
-    /** {@code has KIND ID [FIELD NUMBER]}: whether user.cfg has such a line; blanks around a field do not count. */
+    /** {@code has KIND ID [FIELD NUMBER]}: whether user.cfg has such a line. Whitespace around a field is ignored. */
     private static final String HAS = """
             has() { awk -F: -v kind="$1" -v id="$2" -v field="${3-}" -v number="${4-}" '
               { for (i = 1; i <= 4; i++) gsub(/^[ \\t\\r]+|[ \\t\\r]+$/, "", $i) }
@@ -48,7 +48,7 @@ final class PveumFix {
 
     private PveumFix() {}
 
-    /** Whether a token, its entries and its comment can be put into a command, and be made again by one. */
+    /** Whether a token and its comment can safely be used in the commands that remove and recreate it. */
     static boolean isPlain(Token token) {
         return isPlain(token.id()) && COMMENT.matcher(token.comment()).matches();
     }
@@ -57,15 +57,15 @@ final class PveumFix {
         return NAME.matcher(name).matches();
     }
 
-    /** The remedy for these names by these changes; refused where a name is not plain. */
+    /** Builds the remedy from these changes. It is refused if any name is unsafe. */
     static Remedy remedy(Access access, List<String> odd, List<Change> changes, String... notes) {
         if (!odd.isEmpty()) {
-            return Remedy.refused("%s: a name or comment with characters that holdfast puts into no command"
+            return Remedy.refused("%s: the name or comment contains characters that are unsafe in a command"
                     .formatted(Access.names(odd)));
         }
         if (!access.cluster().others().isEmpty()) {
             return Remedy.refused(
-                    "the members of the cluster do not show the same files, so what is right for one may be wrong for all",
+                    "the access files differ between cluster members, so the fix may not be correct for all of them",
                     "see access.consistency");
         }
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new));
@@ -78,8 +78,8 @@ final class PveumFix {
         return lost == 0
                 ? steps
                 : steps.noting(
-                        "Proxmox VE writes user.cfg anew without the %s that it does not understand: see access.dropped-lines and access.unknown-privileges",
-                        Plural.count(lost, "part"));
+                        "Proxmox VE will rewrite user.cfg and drop %s that it cannot parse: see access.dropped-lines and access.unknown-privileges",
+                        Plural.count(lost, "item"));
     }
 
     /**
@@ -105,7 +105,7 @@ final class PveumFix {
         return refused.isEmpty()
                 ? List.of()
                 : List.of(
-                        "Proxmox VE will refuse the undo or rollback for %s: %s forbids the present state. Relax the token policy before an undo"
+                        "Proxmox VE will refuse the undo or rollback for %s: %s does not allow the current settings. Relax the token policy before an undo"
                                 .formatted(
                                         Access.names(
                                                 refused.stream().map(Token::id).toList()),
@@ -123,7 +123,7 @@ final class PveumFix {
                 LIMIT);
     }
 
-    /** Its entries first: pveum leaves them in the file, for a token of the same name. */
+    /** Removes the ACL entries first, because pveum would leave them for a new token of the same name. */
     static Change.Run removeToken(Token token, List<Grant> entries) {
         Principal subject = Principal.token(token.id());
         String remove = Stream.concat(
@@ -135,7 +135,7 @@ final class PveumFix {
                         token.separated() ? 1 : 0,
                         token.expires(),
                         token.comment().isEmpty() ? "" : " --comment " + Shell.quote(token.comment()));
-        // The new secret is shown once, and nobody shall have it. Comments are UTF-8; the rest is ASCII.
+        // The new secret is printed once and must be discarded. Comments are UTF-8; the rest is ASCII.
         String add = "has token %s || %s%s >/dev/null"
                 .formatted(Shell.quote(token.id()), Pveum.LOCALE, Pveum.addToken(token.user(), token.name(), options));
         String again = Stream.concat(
@@ -145,19 +145,23 @@ final class PveumFix {
                                         PveumAdvice.addAcl(grant.path(), subject, grant.role(), grant.propagate())))
                 .collect(Collectors.joining(" &&\n  "));
         return run(
-                // By the node's own clock: should this machine's be wrong, a token that is alive must not go.
+                // Use the node's clock, so that a wrong clock on the controller cannot remove a valid token.
                 "! has token %1$s 3 %2$d || [ \"$(date +%%s)\" -le %2$d ] || {\n  %3$s; }"
                         .formatted(Shell.quote(token.id()), token.expires(), remove),
                 "remove the expired token %s".formatted(token.id()),
                 "! has user %s || {\n  %s; }".formatted(Shell.quote(token.user()), again));
     }
 
-    /** @param expires seconds since 1970 */
+    /**
+     * Sets a token's expiry.
+     *
+     * @param expires seconds since 1970
+     */
     static Change.Run expire(Token token, long expires) {
-        // By the node's own clock, for the same reason: an expiry that is over would stop what uses it at once.
+        // Use the node's clock here too: an expiry in the past would break the token's clients immediately.
         return run(
                 "[ \"$(date +%%s)\" -ge %d ] || %s".formatted(expires, expiry(token, token.expires(), expires)),
-                "let the token %s expire on %s".formatted(token.id(), Access.day(expires)),
+                "set token %s to expire on %s".formatted(token.id(), Access.day(expires)),
                 expiry(token, expires, token.expires()));
     }
 
@@ -166,20 +170,24 @@ final class PveumFix {
                 .formatted(Shell.quote(token.id()), from, PveumAdvice.modifyToken(token, "--expire " + to));
     }
 
-    /** @param there the entry of that path, subject and role, which may count otherwise below */
+    /**
+     * Adds an ACL entry.
+     *
+     * @param there the existing entry with the same path, subject and role, which may differ in propagation
+     */
     static Change.Run addEntry(Grant wanted, Optional<Grant> there) {
         return run(
                 modify(wanted),
-                "%s the entry %s".formatted(there.isPresent() ? "change to" : "add", wanted.words()),
+                "%s the ACL entry %s".formatted(there.isPresent() ? "update" : "add", wanted.words()),
                 whereItExists(
                         wanted.subject(), there.map(PveumFix::modify).orElseGet(() -> PveumAdvice.deleteAcl(wanted))));
     }
 
-    /** An entry that is too much: unlike {@link #deleteEntry} it always comes back with an undo. */
+    /** Removes an extra entry. Unlike with {@link #deleteEntry}, an undo always restores it. */
     static Change.Run removeEntry(Grant grant) {
         return run(
                 whereItExists(grant.subject(), PveumAdvice.deleteAcl(grant)),
-                "remove the entry %s".formatted(grant.words()),
+                "remove the ACL entry %s".formatted(grant.words()),
                 whereItExists(grant.subject(), modify(grant)));
     }
 
@@ -187,7 +195,7 @@ final class PveumFix {
         return PveumAdvice.addAcl(grant.path(), grant.subject(), grant.role(), grant.propagate());
     }
 
-    /** pveum touches no entry of somebody who does not exist, and whoever has gone took his entries along. */
+    /** pveum refuses to change entries of a nonexistent subject, and deleting a subject already removes its entries. */
     private static String whereItExists(Principal subject, String command) {
         return subject.equals(Principal.user(UserConfig.ROOT))
                 ? command
@@ -197,7 +205,7 @@ final class PveumFix {
     static Change.Run separate(Token token) {
         return run(
                 separation(token, 0, 1),
-                "give the token %s privilege separation".formatted(token.id()),
+                "enable privilege separation for token %s".formatted(token.id()),
                 separation(token, 1, 0));
     }
 
@@ -206,13 +214,17 @@ final class PveumFix {
                 .formatted(Shell.quote(token.id()), from, PveumAdvice.modifyToken(token, "--privsep " + to));
     }
 
-    /** @param before the role as it is; empty where it has to be made */
+    /**
+     * Creates a role or sets its privileges.
+     *
+     * @param before the current role; empty if it must be created
+     */
     static Change.Run setRole(String name, SortedSet<String> privileges, Optional<Role> before) {
         String role = Shell.quote(name);
         return before.isPresent()
                 ? run(
                         "! has role %s || %s".formatted(role, PveumAdvice.role("modify", name, privileges)),
-                        "give the role %s the privileges %s".formatted(name, words(privileges)),
+                        "set the privileges of role %s to %s".formatted(name, words(privileges)),
                         "! has role %s || %s"
                                 .formatted(
                                         role,
@@ -220,7 +232,7 @@ final class PveumFix {
                                                 "modify", name, before.get().privileges())))
                 : run(
                         "has role %s || %s".formatted(role, PveumAdvice.role("add", name, privileges)),
-                        "make the role %s with the privileges %s".formatted(name, words(privileges)),
+                        "create role %s with privileges: %s".formatted(name, words(privileges)),
                         "! has role %1$s || pveum role delete %1$s".formatted(role));
     }
 
@@ -228,43 +240,43 @@ final class PveumFix {
         return privileges.isEmpty() ? "none" : String.join(", ", privileges);
     }
 
-    /** Nobody gains or loses a privilege by it, so there is nothing to take back. */
+    /** Rewrites a role. No effective privilege changes, so there is nothing to undo. */
     static Change.Run writeRole(Role role) {
         return run(
                 "! has role %s || %s"
                         .formatted(
                                 Shell.quote(role.name()), PveumAdvice.role("modify", role.name(), role.privileges())),
-                "write the role %s with the privileges that it has".formatted(role.name()),
+                "rewrite role %s with only its valid privileges".formatted(role.name()),
                 "");
     }
 
-    /** An entry on a path that is gone. */
+    /** Removes an entry on a path that no longer exists. */
     static Change.Run deleteEntry(Grant grant, boolean again) {
         return run(
                 PveumAdvice.deleteAcl(grant),
-                "remove the entry %s".formatted(grant.words()),
+                "remove the ACL entry %s".formatted(grant.words()),
                 again ? PveumAdvice.addAcl(grant.path(), grant.subject(), grant.role(), grant.propagate()) : "");
     }
 
-    /** Made, disabled, and deleted, which takes the entries and memberships of that name along. */
+    /** Creates the user disabled and deletes it, which removes the entries and memberships of that name. */
     static Change.Run forgetUser(String user) {
         return run(
                 "has user %1$s || { pveum user add %1$s --enable 0 && pveum user delete %1$s; }"
                         .formatted(Shell.quote(user)),
-                "remove the entries of the user %s, who does not exist".formatted(user),
+                "remove the entries of nonexistent user %s".formatted(user),
                 "");
     }
 
     static Change.Run forgetGroup(String group) {
         return run(
                 "has group %1$s || { pveum group add %1$s && pveum group delete %1$s; }".formatted(Shell.quote(group)),
-                "remove the entries of the group %s, which does not exist".formatted(group),
+                "remove the entries of nonexistent group %s".formatted(group),
                 "");
     }
 
-    /** Any change writes the file; this one changes nothing. */
+    /** Any modification rewrites the file, and this one changes nothing else. */
     static Change.Run writeAnew(String what) {
-        return run("pveum user modify root@pam", "have Proxmox VE write user.cfg anew, " + what, "");
+        return run("pveum user modify root@pam", "make Proxmox VE rewrite user.cfg " + what, "");
     }
 
     private static Change.Run run(String command, String purpose, String undo) {
@@ -275,7 +287,7 @@ final class PveumFix {
         return command.startsWith("pveum ") || command.isEmpty() ? command : HAS + command;
     }
 
-    /** The names that are not plain, of these. */
+    /** Returns the names that are unsafe in a command. */
     static List<String> odd(List<String> names) {
         return names.stream().filter(name -> !isPlain(name)).toList();
     }
@@ -286,7 +298,7 @@ final class PveumFix {
         return odd;
     }
 
-    /** Where other members have another release, what one does not know another may. */
+    /** Whether the members run different releases, so that a privilege unknown to one may be valid on another. */
     static boolean haveDifferentReleases(Access access) {
         return access.facts().values().stream()
                         .map(facts -> facts.files().config().release())

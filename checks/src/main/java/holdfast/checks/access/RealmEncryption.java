@@ -15,10 +15,10 @@ import holdfast.policy.Policy;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** In clear text, or without verification, who stands between a node and its directory reads the passwords, or says who may log in. */
+/** Without verified TLS, an attacker between a node and its directory server can read passwords or forge logins. */
 @CheckInfo(
-        title = "Directory servers are asked over verified TLS",
-        problem = "A directory server is asked without verified TLS",
+        title = "LDAP and AD realms use TLS with certificate verification",
+        problem = "An LDAP or AD realm does not use TLS with certificate verification",
         severity = Severity.HIGH,
         tags = {"realms", "tls"},
         references = {
@@ -37,7 +37,7 @@ public final class RealmEncryption implements AccessCheck {
                 .filter(Realm::isDirectory)
                 .toList();
         if (realms.isEmpty()) {
-            return notApplicable("no realm asks a directory server");
+            return notApplicable("no LDAP or AD realm is configured");
         }
         List<Violation> open = realms.stream()
                 .filter(realm -> realm.mode().equals("ldap") || !realm.flag("verify"))
@@ -51,8 +51,8 @@ public final class RealmEncryption implements AccessCheck {
                             .collect(Collectors.joining("; ")));
         }
         return Mending.refused(
-                        "a directory that does not speak TLS, or whose CA a node does not know, would lock out everybody in the realm at once")
-                .on(failFor("realms whose passwords can be read or whose answers can be forged on the way", open)
+                        "all users of the realm would be locked out if the directory server does not support TLS or a node does not trust its CA")
+                .on(failFor("realms open to password interception or forged directory responses", open)
                         .expected("mode ldaps or ldap+starttls, and verify 1"));
     }
 
@@ -74,17 +74,17 @@ public final class RealmEncryption implements AccessCheck {
                         .with("server1", realm.option("server1").orElse(""))
                         .with("mode", realm.mode())
                         .with("verify", realm.flag("verify")),
-                "%s (%s)".formatted(realm.name(), clear ? "clear text" : "not verified"),
+                "%s (%s)".formatted(realm.name(), clear ? "unencrypted" : "certificate not verified"),
                 "domains.cfg: realm %s, %s, server %s, mode %s, verify %s"
                         .formatted(realm.name(), realm.type(), server, realm.mode(), realm.flag("verify") ? "1" : "0"),
-                "make sure that an administrator of another realm can log in",
-                "see on each node that it trusts the server: " + trial,
-                "then, on one of them: %s && pveum realm modify %s --mode %s --verify 1%s"
+                "make sure that an administrator in another realm can log in",
+                "verify that each node trusts the server's certificate: " + trial,
+                "then run on one node: %s && pveum realm modify %s --mode %s --verify 1%s"
                         .formatted(
                                 trial,
                                 PveumAdvice.word(realm.name()),
                                 clear ? "ldaps" : PveumAdvice.word(realm.mode()),
                                 port),
-                "where a CA of your own signs, put it into /usr/local/share/ca-certificates on every node and run update-ca-certificates");
+                "if you use a private CA, add it to /usr/local/share/ca-certificates on every node and run update-ca-certificates");
     }
 }

@@ -20,16 +20,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What a realm demands, nobody in it can leave out. */
+/** If a realm enforces two-factor authentication, none of its users can skip it. */
 @CheckInfo(
-        title = "The policy's realms demand a second factor",
-        problem = "A realm does not demand a second factor",
+        title = "Realms listed in the policy enforce two-factor authentication",
+        problem = "A realm does not enforce two-factor authentication",
         severity = Severity.MEDIUM,
         tags = {"second-factor", "realms"},
         references = {
             "Proxmox VE Administration Guide, User Management, Two-Factor Authentication",
             "policy access.enforced_realms",
-            "pve-access-control src/PVE/AccessControl.pm: a realm with tfa takes TOTP or recovery keys alone, or Yubico's",
+            "pve-access-control src/PVE/AccessControl.pm: a realm with tfa accepts only TOTP and recovery keys, or Yubico OTP",
             "HomeSecExplorer Proxmox Hardening Guide 2.1.3"
         })
 public final class RealmSecondFactor implements AccessCheck {
@@ -46,11 +46,10 @@ public final class RealmSecondFactor implements AccessCheck {
                 .filter(realm -> !realm.type().equals("openid"))
                 .toList();
         if (wanted.isEmpty()) {
-            return notApplicable("the policy names no realm that must demand a second factor (access.enforced_realms)");
+            return notApplicable("the policy requires no realm to enforce TFA (access.enforced_realms)");
         }
         if (realms.isEmpty()) {
-            return notApplicable(
-                    "there is no realm %s whose logins Proxmox VE checks by itself", String.join(" or ", wanted));
+            return notApplicable("the cluster has no realm %s, or it uses OpenID", String.join(" or ", wanted));
         }
         List<Realm> open = realms.stream()
                 .filter(realm -> realm.requiredFactor().isEmpty())
@@ -59,13 +58,13 @@ public final class RealmSecondFactor implements AccessCheck {
             return pass(
                     "%s",
                     realms.stream()
-                            .map(realm -> "%s demands %s"
+                            .map(realm -> "%s enforces TFA (%s)"
                                     .formatted(
                                             realm.name(), realm.requiredFactor().orElseThrow()))
                             .collect(Collectors.joining(", ")));
         }
         return failFor(
-                        "realms that demand no second factor (once they do, WebAuthn is refused there, and who has no TOTP is locked out)",
+                        "realms that do not enforce TFA (enforcing it disables WebAuthn and locks out users without TOTP)",
                         open.stream().map(realm -> violationOf(access, realm)).toList())
                 .expected("tfa type=oath in %s".formatted(String.join(", ", wanted)));
     }
@@ -74,7 +73,7 @@ public final class RealmSecondFactor implements AccessCheck {
         List<String> advice = new ArrayList<>();
         List<String> withoutTotp = new ArrayList<>();
         String locked = switch (access.files().factors()) {
-            case Reading.Unknown<SecondFactors>(var why) -> "who has TOTP could not be read: " + why;
+            case Reading.Unknown<SecondFactors>(var why) -> "the users' TOTP status could not be read: " + why;
             case Reading.Known<SecondFactors>(var factors) -> {
                 List<String> without = access.config().users().values().stream()
                         .filter(user -> user.realm().equals(realm.name()) && access.canLogIn(user))
@@ -83,21 +82,21 @@ public final class RealmSecondFactor implements AccessCheck {
                         .toList();
                 withoutTotp.addAll(without);
                 if (!without.isEmpty()) {
-                    advice.add("first each of these sets up TOTP: " + names(without));
+                    advice.add("first have these users set up TOTP: " + names(without));
                 }
                 yield without.isEmpty()
-                        ? "each of its users has TOTP"
-                        : "without TOTP, and locked out once it demands it: " + names(without);
+                        ? "all of its users have TOTP"
+                        : "users without TOTP, who would be locked out: " + names(without);
             }
         };
-        advice.add("when every user of the realm has TOTP, and not before: pveum realm modify %s --tfa type=oath"
+        advice.add("only after every user of the realm has TOTP, run: pveum realm modify %s --tfa type=oath"
                 .formatted(PveumAdvice.word(realm.name())));
-        advice.add("to take it back, on a node: pveum realm modify %s --delete tfa"
+        advice.add("to undo this, run on a node: pveum realm modify %s --delete tfa"
                 .formatted(PveumAdvice.word(realm.name())));
         return new Violation(
                 Fault.of("realm-without-tfa", realm.name()).with("without-totp", withoutTotp),
                 realm.name(),
-                "domains.cfg: realm %s has no tfa; %s".formatted(realm.name(), locked),
+                "domains.cfg: realm %s has no tfa setting; %s".formatted(realm.name(), locked),
                 advice,
                 Optional.empty());
     }

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What root@pam does is nobody's: a name of one's own tells who it was. */
+/** Actions of root@pam cannot be attributed to a person; those of personal accounts can. */
 @CheckInfo(
         title = "root@pam is not used for daily work in the web interface or API",
         problem = "root@pam is used for daily work",
@@ -54,7 +54,7 @@ public final class RootDailyUse implements AccessCheck {
         }
         if (days.size() > allowed) {
             return Verdict.fail(
-                            "root@pam was used on %s of the access log, from %s",
+                            "the access log shows root@pam in use on %s, from %s",
                             "%d of %d days"
                                     .formatted(
                                             days.size(),
@@ -69,14 +69,14 @@ public final class RootDailyUse implements AccessCheck {
                     .comparedOn("address", addresses)
                     .comparedOn("max-days", allowed)
                     .advice(
-                            "give each administrator a user of his own, named in the policy's access.administrators: pveum user add NAME@pve && pveum acl modify / --users NAME@pve --roles Administrator",
-                            "keep root@pam for emergencies, with a password that lies in a safe place");
+                            "create a personal account for each administrator and add it to access.administrators: pveum user add NAME@pve && pveum acl modify / --users NAME@pve --roles Administrator",
+                            "reserve root@pam for emergencies and store its password securely");
         }
         return switch (access.log()) {
             case Reading.Unknown<AccessLog>(var why) -> access.unknown(why);
             case Reading.Known<AccessLog>(var log) ->
                 pass(
-                        "root@pam was used on %s of the access log",
+                        "the access log shows root@pam in use on %s",
                         "%d of %d days".formatted(days.size(), log.days().size()));
         };
     }

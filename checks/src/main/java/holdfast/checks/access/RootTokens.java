@@ -16,7 +16,7 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
 import java.util.List;
 
-/** What holds a token of {@code root@pam} without privilege separation may everything, on every node, without a second factor. */
+/** A {@code root@pam} token without privilege separation gives full access to every node, without a second factor. */
 @CheckInfo(
         title = "No API token belongs to root@pam",
         problem = "root@pam has API tokens",
@@ -40,12 +40,12 @@ public final class RootTokens implements AccessCheck {
                 .map(token -> violationOf(access.config(), token))
                 .toList();
         if (tokens.isEmpty()) {
-            return pass("root@pam has no API token that can be used");
+            return pass("root@pam has no unexpired API tokens");
         }
         return Mending.refused(
-                        "what uses a token of root@pam stops as soon as it is removed, and no file of the node tells who that is")
+                        "removing a root@pam token immediately breaks its clients, and the node's configuration does not identify them")
                 .on(failFor("API tokens of root@pam", tokens)
-                        .expected("tokens of users that have no more rights than the task needs"));
+                        .expected("tokens of dedicated users with only the required permissions"));
     }
 
     private static Violation violationOf(UserConfig config, Token token) {
@@ -60,15 +60,15 @@ public final class RootTokens implements AccessCheck {
                                         .formatted(
                                                 token.id(),
                                                 token.separated()
-                                                        ? "privsep 1: it may what its own ACL entries say"
-                                                        : "privsep 0: it may everything",
+                                                        ? "privsep 1 (limited to its own ACL entries)"
+                                                        : "privsep 0 (full access)",
                                                 token.expires() == 0
-                                                        ? "it never expires"
-                                                        : "it expires on " + day(token.expires()))),
-                        "who uses it: holdfast token trace " + PveumAdvice.word(token.id()),
-                        "make a user for the task, and give it the right: pveum user add NAME@pve && pveum acl modify PATH --users NAME@pve --roles ROLE",
-                        "give it a token that has the same right, and hand its secret over once: holdfast token create 'NAME@pve!NAME' --role ROLE --path PATH --secret-file FILE",
-                        "when nothing uses the old one any more: " + PveumAdvice.removeToken(config, token))
+                                                        ? "never expires"
+                                                        : "expires on " + day(token.expires()))),
+                        "find out what uses the token: holdfast token trace " + PveumAdvice.word(token.id()),
+                        "create a dedicated user with the required role: pveum user add NAME@pve && pveum acl modify PATH --users NAME@pve --roles ROLE",
+                        "create a token with the same role for that user: holdfast token create 'NAME@pve!NAME' --role ROLE --path PATH --secret-file FILE",
+                        "remove the old token once it is no longer used: " + PveumAdvice.removeToken(config, token))
                 .as(token.separated() ? Severity.MEDIUM : Severity.CRITICAL);
     }
 }

@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** A script that logs in has a password in it, which can do all that its user can, and cannot be taken from it alone. */
+/** A password stored in a script gives all of the user's permissions and cannot be revoked for that script alone. */
 @CheckInfo(
         title = "The API log shows no repeated password logins by scripts",
         problem = "A script logs in with a password",
@@ -42,10 +42,10 @@ import java.util.stream.Collectors;
         })
 public final class ScriptedPasswords implements AccessCheck {
 
-    /** A person with an app on a phone logs in less often in a day. */
+    /** A person with a mobile app logs in fewer times per day. */
     private static final int OFTEN = 5;
 
-    /** On so many days nobody logs in at the same minute by chance. */
+    /** Logins at the same minute on this many days are no coincidence. */
     private static final int DAYS = 3;
 
     @Override
@@ -70,17 +70,16 @@ public final class ScriptedPasswords implements AccessCheck {
                     .ifPresent(scripts::add);
         }
         if (!scripts.isEmpty()) {
-            return failFor("passwords in scripts, by the way they log in", scripts)
-                    .expected("a token for each script, with the rights that its calls need");
+            return failFor("login patterns suggest a password stored in a script", scripts)
+                    .expected("an API token for each script, with only the required permissions");
         }
         return switch (access.log()) {
             case Reading.Unknown<AccessLog>(var why) -> access.unknown(why);
-            case Reading.Known<AccessLog> log ->
-                pass("nobody logs in by password again and again without the web interface");
+            case Reading.Known<AccessLog> log -> pass("no repeated password logins outside the web interface");
         };
     }
 
-    /** What tells a script from a person, in what came from one address for one user. */
+    /** Describes the script-like pattern in one user's logins from one address, if there is one. */
     private static Optional<String> habit(List<Login> logins) {
         Optional<String> regular = regular(logins);
         if (regular.isPresent() || logins.stream().anyMatch(Login::browser)) {
@@ -92,7 +91,7 @@ public final class ScriptedPasswords implements AccessCheck {
                 .map(day -> "%d times on %s".formatted(day.times(), day.day()));
     }
 
-    /** The minute at which somebody came on several days; a script may take a moment longer to begin. */
+    /** Finds a minute with logins on several days. A script may start up to a minute late. */
     private static Optional<String> regular(List<Login> logins) {
         Map<LocalTime, SortedSet<LocalDate>> minutes = new TreeMap<>();
         for (Login login : logins) {
@@ -115,10 +114,10 @@ public final class ScriptedPasswords implements AccessCheck {
                         "%s from %s".formatted(user.id(), login.address()),
                         line(
                                 user.line(),
-                                "user %s logged in from %s %s, without the web interface"
+                                "user %s logged in from %s %s, without using the web interface"
                                         .formatted(user.id(), login.address(), habit)),
-                        "give the script a token with the rights that its calls need, and hand its secret over once: holdfast token create 'NAME@pve!NAME' --role ROLE --path PATH --secret-file FILE",
-                        "when it uses that, change the password, which stood in a file: pveum passwd "
+                        "create an API token with only the permissions that the script needs: holdfast token create 'NAME@pve!NAME' --role ROLE --path PATH --secret-file FILE",
+                        "once the script uses the token, change the exposed password: pveum passwd "
                                 + PveumAdvice.word(user.id()))
                 .as(access.isAdministrative(Principal.user(user.id())) ? Severity.HIGH : Severity.MEDIUM);
     }

@@ -29,10 +29,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** A password alone opens what its owner may do, from wherever 8006 can be reached. */
+/** Without a second factor, a password alone gives full use of the account from anywhere that can reach port 8006. */
 @CheckInfo(
-        title = "Who must have a second factor has one",
-        problem = "Somebody who must have a second factor has none",
+        title = "Two-factor authentication is set up for all users who require it",
+        problem = "A user lacks the required two-factor authentication",
         severity = Severity.HIGH,
         tags = {"second-factor", "accounts"},
         references = {
@@ -55,11 +55,11 @@ public final class SecondFactor implements AccessCheck {
     private static Verdict judge(Access access, Policy policy) {
         SecondFactorRule rule = policy.access().secondFactor();
         if (rule == SecondFactorRule.NOBODY) {
-            return notApplicable("the policy asks nobody for a second factor (access.second_factor)");
+            return notApplicable("the policy does not require two-factor authentication (access.second_factor)");
         }
         return switch (access.files().factors()) {
             case Reading.Unknown<SecondFactors>(var why) ->
-                unknown("who has a second factor could not be read: %s", why);
+                unknown("the users' second factors could not be read: %s", why);
             case Reading.Known<SecondFactors>(var factors) -> judge(access, policy, factors);
         };
     }
@@ -84,8 +84,8 @@ public final class SecondFactor implements AccessCheck {
                 elsewhere.add(user.id());
             } else if (access.canLogIn(user)) {
                 boolean demanded = realm.flatMap(Realm::requiredFactor).isPresent();
-                // Keys in the user's own record mean something to a realm that asks for them, and to no other
-                // (pve-access-control, AccessControl.pm, add_old_keys_to_realm_tfa).
+                // Keys in the user's own record apply only in a realm that enforces TFA (pve-access-control,
+                // AccessControl.pm, add_old_keys_to_realm_tfa).
                 if (factors.of(user.id()).active() || (user.oldKeys() && demanded)) {
                     secured++;
                 } else if (demanded) {
@@ -99,38 +99,35 @@ public final class SecondFactor implements AccessCheck {
         }
         String remark = (shutOut.isEmpty()
                         ? ""
-                        : "; %s none, and cannot log in: the realm lets nobody in without"
+                        : "; %s no second factor and cannot log in, because the realm enforces TFA"
                                 .formatted(names(shutOut) + Plural.of(shutOut.size(), " has", " have")))
                 + (elsewhere.isEmpty()
                         ? ""
-                        : "; %s by OpenID, where the provider has to ask for it"
+                        : "; %s through OpenID, where the provider must enforce TFA"
                                 .formatted(names(elsewhere) + Plural.of(elsewhere.size(), " logs in", " log in")));
         if (!violations.isEmpty()) {
-            Verdict.Fail fail = failFor("log in with a password alone", violations)
+            Verdict.Fail fail = failFor("users without two-factor authentication", violations)
                     .expected(
                             policy.access().secondFactor() == SecondFactorRule.EVERYBODY
-                                    ? "a second factor of everybody who can log in"
-                                    : "a second factor of every administrator")
+                                    ? "two-factor authentication for every user who can log in"
+                                    : "two-factor authentication for every administrator")
                     .comparedOn("required-for", policy.access().secondFactor().name())
                     .comparedOn("locked-out", shutOut)
                     .comparedOn("openid", elsewhere);
             return remark.isEmpty() ? fail : fail.alsoEvidence(List.of(remark.substring(2)));
         }
         if (!unsure.isEmpty()) {
-            return unknown("whether %s can log in with a password could not be read", names(unsure));
+            return unknown("cannot determine whether %s can log in with a password", names(unsure));
         }
         return pass(
                 "%s%s",
                 secured == 0
-                        ? "nobody of whom a second factor is asked logs in without one"
-                        : count(
-                                secured,
-                                "user of whom it is asked has a second factor",
-                                "users of whom it is asked have a second factor"),
+                        ? "no user who requires TFA can log in without it"
+                        : count(secured, "user requires TFA and has it set up", "users require TFA and have it set up"),
                 remark);
     }
 
-    /** In the realm pve only who has a password can log in; without the list of passwords nobody knows. */
+    /** In the pve realm, only users with a password can log in. Without the list of passwords, that is unknown. */
     private static boolean isSure(Access access, User user) {
         return !user.realm().equals("pve") || access.files().passwords() instanceof Reading.Known<SortedSet<String>>;
     }
@@ -145,13 +142,13 @@ public final class SecondFactor implements AccessCheck {
                         "user %s%s: %s"
                                 .formatted(
                                         user.id(),
-                                        administrator ? ", an administrator" : "",
-                                        some ? "its second factors are switched off or used up" : "no second factor")),
-                "as %s in the web interface: Datacenter, Permissions, Two Factor, Add: TOTP, then Recovery Keys"
+                                        administrator ? " (administrator)" : "",
+                                        some ? "all second factors are disabled or used up" : "no second factor")),
+                "log in to the web interface as %s and add TOTP, then Recovery Keys, under Datacenter > Permissions > Two Factor"
                         .formatted(user.id()),
                 user.id().equals(UserConfig.ROOT)
-                        ? "where root@pam is kept for emergencies, the policy says so: access: { without_second_factor: [root@pam] }"
-                        : "an account that nobody logs in to%s: %s"
+                        ? "if root@pam is reserved for emergencies, exempt it in the policy: access: { without_second_factor: [root@pam] }"
+                        : "if the account is not used for logins%s, disable it: %s"
                                 .formatted(access.tokensToo(user), PveumAdvice.modifyUser(user.id(), "--enable 0")));
     }
 }

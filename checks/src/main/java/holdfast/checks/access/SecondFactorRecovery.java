@@ -21,7 +21,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import java.util.List;
 
-/** A telephone that is lost takes the second factor along: then recovery keys help, or another administrator. */
+/** After losing a second factor, an administrator needs recovery keys or help from another administrator. */
 @CheckInfo(
         title = "A lost second factor does not lock out the only administrator",
         problem = "An administrator has too few recovery keys",
@@ -46,7 +46,7 @@ public final class SecondFactorRecovery implements AccessCheck {
     private static Verdict judge(Access access, Policy policy) {
         return switch (access.files().factors()) {
             case Reading.Unknown<SecondFactors>(var why) ->
-                unknown("who has a second factor could not be read: %s", why);
+                unknown("the users' second factors could not be read: %s", why);
             case Reading.Known<SecondFactors>(var factors) -> judge(access, policy, factors);
         };
     }
@@ -62,7 +62,7 @@ public final class SecondFactorRecovery implements AccessCheck {
         if (secured.isEmpty()) {
             return notApplicable("no administrator has a second factor: see access.second-factor");
         }
-        // Who the policy lets in without a factor helps as well.
+        // Administrators that the policy exempts from TFA can help too.
         long helpers = administrators.stream()
                 .filter(user -> secured.contains(user)
                         || policy.access().withoutSecondFactor().contains(user.id()))
@@ -86,17 +86,17 @@ public final class SecondFactorRecovery implements AccessCheck {
                                                 String.join(", ", types(factors.of(user.id()))),
                                                 count(
                                                         factors.of(user.id()).recoveryKeysLeft(),
-                                                        "recovery key is",
-                                                        "recovery keys are"))),
-                        "as %s in the web interface: Datacenter, Permissions, Two Factor, Add: Recovery Keys; print them"
+                                                        "recovery key",
+                                                        "recovery keys"))),
+                        "log in to the web interface as %s, then add and print Recovery Keys under Datacenter > Permissions > Two Factor"
                                 .formatted(user.id()),
-                        "or a second administrator with a second factor of his own",
-                        "with root's shell on a node the factors can be taken away: pveum user tfa delete %s"
+                        "or add a second administrator with two-factor authentication",
+                        "if locked out, remove the second factors from a root shell on a node: pveum user tfa delete %s"
                                 .formatted(PveumAdvice.word(user.id()))))
                 .toList();
         if (violations.isEmpty()) {
             return helpers > 1
-                    ? pass("%d administrators can help each other", helpers)
+                    ? pass("%d administrators can restore each other's access", helpers)
                     : pass(
                             "%s has %d recovery keys left",
                             secured.get(0).id(), factors.of(secured.get(0).id()).recoveryKeysLeft());

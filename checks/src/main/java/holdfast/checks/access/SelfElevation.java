@@ -15,14 +15,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Some privileges let their holder get all the others, though their names do not say so; see {@link PrivilegeEscalation}. */
+/**
+ * Some privileges let their holder obtain all others, although their names do not suggest it; see
+ * {@link PrivilegeEscalation}.
+ */
 @CheckInfo(
-        title = "No delegated administrator can raise his own rights",
-        problem = "A delegated administrator can raise his own rights",
+        title = "Delegated administrators cannot escalate their privileges",
+        problem = "A delegated administrator can escalate privileges",
         severity = Severity.HIGH,
         tags = {"accounts", "acl"},
         references = {
-            "pve-access-control src/PVE/API2/User.pm, ACL.pm, Role.pm, Domains.pm: what each call asks for",
+            "pve-access-control src/PVE/API2/User.pm, ACL.pm, Role.pm, Domains.pm: the privileges that each call requires",
             "pve-access-control src/PVE/RPCEnvironment.pm, exec_api2_perm_check()",
             "Proxmox VE Administration Guide, User Management, Privileges"
         })
@@ -43,10 +46,10 @@ public final class SelfElevation implements AccessCheck {
             }
         }
         if (violations.isEmpty()) {
-            return pass("nobody but the administrators can raise his own rights");
+            return pass("only administrators can escalate their privileges");
         }
-        return failFor("can raise their own rights", violations)
-                .expected("rights that do not lead to others, or a place among access.administrators");
+        return failFor("accounts that can escalate their privileges", violations)
+                .expected("no privilege escalation for accounts outside access.administrators");
     }
 
     private static Violation violationOf(Principal subject, List<PrivilegeEscalation.Way> ways) {
@@ -54,14 +57,14 @@ public final class SelfElevation implements AccessCheck {
         for (PrivilegeEscalation.Way way : ways) {
             way.held().stream()
                     .flatMap(held -> held.grants().stream())
-                    .forEach(grant -> advice.add("give %s what it needs by a role without %s, or further down: %s"
+                    .forEach(grant -> advice.add("give %s a role without %s, or assign the role on a narrower path: %s"
                             .formatted(grant.subject(), way.privilege(), PveumAdvice.narrow(grant))));
         }
         if (ways.stream().anyMatch(way -> way.privilege().equals("User.Modify"))) {
             advice.add(
-                    "who looks after some users needs a group with them, in which nobody has what he lacks himself: pveum acl modify /access/groups/GROUP --groups HELPDESK --roles PVEUserAdmin");
+                    "delegate user management only for a group whose members have no more permissions than the delegate: pveum acl modify /access/groups/GROUP --groups HELPDESK --roles PVEUserAdmin");
         }
-        advice.add("or, where it is right, name it in the policy: access: { administrators: [%s] }"
+        advice.add("or, if this is intended, approve the account in the policy: access: { administrators: [%s] }"
                 .formatted(PveumAdvice.word(subject.toString())));
         List<String> methods = ways.stream()
                 .map(way -> way.target().key() + ":"
@@ -78,7 +81,7 @@ public final class SelfElevation implements AccessCheck {
                         .formatted(
                                 subject,
                                 ways.stream()
-                                        .map(way -> "%s on %s (%s): %s"
+                                        .map(way -> "%s on %s through %s: %s"
                                                 .formatted(
                                                         way.privilege(),
                                                         way.path(),

@@ -29,10 +29,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** With a shared password nobody can say who it was, and nobody can be taken out alone. */
+/** With a shared password, actions cannot be attributed and one person's access cannot be revoked. */
 @CheckInfo(
-        title = "No account looks as if several people shared it",
-        problem = "An account looks as if several people shared it",
+        title = "No account appears to be shared",
+        problem = "An account appears to be shared by several people",
         severity = Severity.LOW,
         tags = {"accounts"},
         references = {
@@ -51,7 +51,7 @@ public final class SharedAccounts implements AccessCheck {
         return Access.judge(members, access -> judge(access));
     }
 
-    /** Words for several people; one in a name is enough. */
+    /** Words that refer to several people. One of them anywhere in a name is enough. */
     private static final Set<String> SEVERAL = Set.of(
             "common",
             "everybody",
@@ -66,7 +66,7 @@ public final class SharedAccounts implements AccessCheck {
             "team",
             "users");
 
-    /** Words that name a role or nobody; a person's name may have one at its end, so they have to stand alone. */
+    /** Generic role names. A personal account may have one as a suffix, so they count only on their own. */
     private static final Set<String> NOBODY = Set.of(
             "admin",
             "administrator",
@@ -85,7 +85,7 @@ public final class SharedAccounts implements AccessCheck {
             "tester",
             "user");
 
-    /** Desk, meeting room, telephone, home: one person seldom has more in a day. */
+    /** Desk, meeting room, phone and home: one person rarely uses more addresses in a day. */
     private static final int ADDRESSES = 5;
 
     private static Verdict judge(Access access) {
@@ -101,10 +101,10 @@ public final class SharedAccounts implements AccessCheck {
             List<String> why = new ArrayList<>();
             boolean generic = isWord(user.id().substring(0, user.id().lastIndexOf('@')));
             if (generic) {
-                why.add("its name is not a person's");
+                why.add("generic account name");
             }
             Optional<Map.Entry<LocalDate, Set<String>>> busiest = busiestDay(access, user, own);
-            busiest.ifPresent(day -> why.add("%d addresses on %s: %s"
+            busiest.ifPresent(day -> why.add("used from %d addresses on %s: %s"
                     .formatted(day.getValue().size(), day.getKey(), names(List.copyOf(day.getValue())))));
             if (!why.isEmpty()) {
                 violations.add(violation(
@@ -113,23 +113,25 @@ public final class SharedAccounts implements AccessCheck {
                                 .with("many-addresses", busiest.isPresent()),
                         user.id(),
                         line(user.line(), "user %s: %s".formatted(user.id(), String.join("; ", why))),
-                        "if several people use it, give each a user of his own in the same groups: pveum user add NAME@REALM --groups GROUP",
-                        "when each has logged in with his own%s: %s"
+                        "if the account is shared, create a personal account in the same groups for each person: pveum user add NAME@REALM --groups GROUP",
+                        "once everyone has stopped using the shared account%s, disable it: %s"
                                 .formatted(access.tokensToo(user), PveumAdvice.modifyUser(user.id(), "--enable 0")),
-                        "if one person or one program uses it, accept the finding with a waiver and its owner"));
+                        "if only one person or program uses the account, add a waiver that names its owner"));
             }
         }
         if (!violations.isEmpty()) {
-            return failFor("may be shared by several people", violations).expected("an account for each person");
+            return failFor("accounts that may be shared by several people", violations)
+                    .expected("an account for each person");
         }
         return switch (access.log()) {
-            case Reading.Unknown<AccessLog>(var why) -> access.unknown("no name looks shared, but " + why);
+            case Reading.Unknown<AccessLog>(var why) ->
+                access.unknown("no account name suggests a shared account, but " + why);
             case Reading.Known<AccessLog>(var log) ->
-                pass("no name, and no day of the access log, looks as if people shared an account");
+                pass("neither the account names nor the access log suggest a shared account");
         };
     }
 
-    /** {@code support}, {@code shared-ops}, {@code test2}; not {@code anna.admin}. */
+    /** Whether a name is generic: {@code support}, {@code shared-ops} or {@code test2}, but not {@code anna.admin}. */
     private static boolean isWord(String name) {
         List<String> words = Stream.of(name.toLowerCase(Locale.ROOT).split("[^\\p{L}]+"))
                 .filter(word -> !word.isEmpty())

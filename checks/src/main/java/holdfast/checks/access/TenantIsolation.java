@@ -32,10 +32,10 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Every right of a tenant's members, wherever it comes from, is held against what the policy says is his. */
+/** Compares every effective permission of a tenant's members with the tenant's resources in the policy. */
 @CheckInfo(
-        title = "No tenant reaches what is not his",
-        problem = "A tenant reaches what is not his",
+        title = "Tenants can access only their own resources",
+        problem = "A tenant can access resources that are not assigned to it",
         severity = Severity.HIGH,
         tags = {"acl", "tenants"},
         references = {
@@ -53,10 +53,10 @@ public final class TenantIsolation implements AccessCheck {
     private static Verdict judge(Access access, Policy policy) {
         List<Tenant> tenants = policy.access().tenants();
         if (tenants.isEmpty()) {
-            return notApplicable("the policy names no tenants (access.tenants)");
+            return notApplicable("the policy defines no tenants (access.tenants)");
         }
         if (tenants.stream().noneMatch(tenant -> isHere(access, tenant))) {
-            return notApplicable("nobody and no pool of the tenants that the policy names is in this cluster");
+            return notApplicable("this cluster has no members or pools of the tenants in the policy");
         }
         List<String> missing = tenants.stream()
                 .filter(tenant -> isHere(access, tenant))
@@ -71,22 +71,22 @@ public final class TenantIsolation implements AccessCheck {
             }
         }
         if (!reaching.isEmpty()) {
-            return failFor("rights of tenants that reach outside", reaching)
-                    .expected("rights on the tenant's pools, storages and paths alone");
+            return failFor("tenant members with access outside their tenant", reaching)
+                    .expected("permissions only on the tenant's own pools, storages and paths");
         }
         if (access.files().guests() instanceof Reading.Unknown<List<Guest>>(var why)) {
-            return unknown("which guests exist could not be read: %s", why);
+            return unknown("the list of guests could not be read: %s", why);
         }
         if (access.files().storages() instanceof Reading.Unknown<SortedSet<String>>(var why)) {
-            return unknown("which storages exist could not be read: %s", why);
+            return unknown("the list of storages could not be read: %s", why);
         }
         if (!missing.isEmpty()) {
             return unknown(
-                    "no right reaches outside, as far as the names are right; the cluster has no %s: a misspelt name is isolated always",
+                    "no access outside a tenant was found, but the cluster has no %s; check access.tenants for misspelled names",
                     names(missing));
         }
         return pass(
-                "%s of %s: no right reaches outside",
+                "%s in %s: no access outside the tenant",
                 count(members, "user or token", "users and tokens"), count(tenants.size(), "tenant", "tenants"));
     }
 
@@ -96,7 +96,7 @@ public final class TenantIsolation implements AccessCheck {
                         .anyMatch(pool -> access.config().pools().containsKey(pool));
     }
 
-    /** What a tenant of this cluster names that is not there. */
+    /** The tenant's members and pools that do not exist in this cluster. */
     private static List<String> missing(Access access, Tenant tenant) {
         List<String> missing = new ArrayList<>();
         for (Principal named : tenant.members()) {
@@ -112,7 +112,7 @@ public final class TenantIsolation implements AccessCheck {
         return missing;
     }
 
-    /** Users of its groups, users and their tokens, tokens; those that exist here. */
+    /** The tenant's existing users, group members and tokens, including the users' tokens. */
     private static SortedSet<Principal> members(Access access, Tenant tenant) {
         SortedSet<Principal> members = new TreeSet<>();
         for (Principal named : tenant.members()) {
@@ -125,7 +125,7 @@ public final class TenantIsolation implements AccessCheck {
             for (String user : access.permissions().usersBehind(named)) {
                 if (access.config().user(user).isPresent()) {
                     members.add(Principal.user(user));
-                    // Without privilege separation a token is its user under another name.
+                    // A token without privilege separation counts as its user.
                     access.config().tokensOf(user).stream()
                             .filter(Token::separated)
                             .forEach(token -> members.add(Principal.token(token.id())));
@@ -135,7 +135,7 @@ public final class TenantIsolation implements AccessCheck {
         return members;
     }
 
-    /** One for each entry through which it reaches further. */
+    /** Returns one violation for each entry that grants the member access outside the tenant. */
     private static List<Violation> outside(Access access, Tenant tenant, Principal member) {
         Set<String> own = own(access, tenant);
         Map<Grant, List<String>> places = new LinkedHashMap<>();
@@ -163,9 +163,9 @@ public final class TenantIsolation implements AccessCheck {
                     .allMatch(held -> held.grants().isEmpty())) {
                 violations.add(violation(
                         Fault.of("root-in-tenant", member).with("tenant", tenant.name()),
-                        "%s of %s (everything)".formatted(member, tenant.name()),
-                        "tenant %s: %s may everything by itself".formatted(tenant.name(), member),
-                        "take %s out of the policy's tenant %s".formatted(member, tenant.name())));
+                        "%s of %s (full access)".formatted(member, tenant.name()),
+                        "tenant %s: %s always has full access".formatted(tenant.name(), member),
+                        "remove %s from tenant %s in the policy".formatted(member, tenant.name())));
                 return violations;
             }
         }
@@ -177,13 +177,14 @@ public final class TenantIsolation implements AccessCheck {
                 "%s of %s (%s on %s)".formatted(member, tenant.name(), grant.role(), grant.path()),
                 line(
                         grant.line(),
-                        "tenant %s: %s reaches %s by %s".formatted(tenant.name(), member, names(paths), grant.words())),
-                "give it what it needs on what is the tenant's: " + PveumAdvice.narrow(grant),
-                "where it needs nothing in its place: " + PveumAdvice.deleteAcl(grant))));
+                        "tenant %s: %s can access %s through %s"
+                                .formatted(tenant.name(), member, names(paths), grant.words())),
+                "replace the entry with one on the tenant's own resources: " + PveumAdvice.narrow(grant),
+                "or remove the entry if no replacement is needed: " + PveumAdvice.deleteAcl(grant))));
         return violations;
     }
 
-    /** The exact paths that are the tenant's: its pools with those below them, and what is in them. */
+    /** The tenant's exact paths: its storages, its pools and their nested pools, and the members of those pools. */
     private static Set<String> own(Access access, Tenant tenant) {
         Set<String> own = new TreeSet<>();
         tenant.storages().forEach(storage -> own.add("/storage/" + storage));

@@ -22,10 +22,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A token that never expires outlives whoever knew what it was for. */
+/** A token that never expires stays valid long after its purpose is forgotten. */
 @CheckInfo(
         title = "Every API token expires within the policy's limit",
-        problem = "An API token lives longer than the policy allows",
+        problem = "An API token is valid for longer than the policy allows",
         severity = Severity.MEDIUM,
         tags = {"tokens"},
         references = {
@@ -69,33 +69,32 @@ public final class TokenExpiry implements AccessCheck {
                     "%s within %d days", count(access.liveTokens().size(), "token expires", "tokens expire"), limit);
         }
         return Mending.of(remedy(access, late, limit))
-                .on(failFor("tokens that never expire, or later than in %d days".formatted(limit), tokens)
-                        .expected("an expiry at most %d days ahead".formatted(limit))
+                .on(failFor("API tokens with no expiry date, or one more than %d days away".formatted(limit), tokens)
+                        .expected("an expiry date at most %d days away".formatted(limit))
                         .comparedOn("max-days", limit));
     }
 
-    /** On the last midnight that the policy and the cluster's token policy allow. */
+    /** Sets the expiry to the last midnight that the policy and the cluster's token policy allow. */
     private static Remedy remedy(Access access, List<Token> tokens, int limit) {
         if (limit < 1) {
             return Remedy.refused(
-                    "access.token_max_days is 0: every token would end at once",
-                    "say in the policy how many days a token may last",
-                    "or remove the tokens by hand");
+                    "access.token_max_days is 0, so every token would expire immediately",
+                    "set access.token_max_days in the policy to the allowed token lifetime",
+                    "or remove the tokens manually");
         }
         TokenPolicy tokenPolicy = access.files().knownTokenPolicy();
         Duration lifetime = tokenPolicy.limit(Duration.ofDays(limit));
         String maxLifetime = TokenPolicy.describe(List.of("max-lifetime=" + tokenPolicy.maxLifetime()));
         if (lifetime.toDays() < 1) {
             return Remedy.refused(
-                    "%s allows a day at most: these tokens would stop working within hours".formatted(maxLifetime),
+                    "%s allows at most one day, so these tokens would stop working within hours".formatted(maxLifetime),
                     "replace each token: holdfast token rotate ID");
         }
         long expires = Math.floorDiv(access.now() + lifetime.toSeconds(), 86_400L) * 86_400L;
         List<String> notes = new ArrayList<>();
-        notes.add("what uses these tokens goes on until %s and stops then, unless they are rotated before"
-                .formatted(day(expires)));
+        notes.add("these tokens will stop working on %s unless they are rotated first".formatted(day(expires)));
         if (lifetime.toDays() < limit) {
-            notes.add("the expiry is limited by " + maxLifetime);
+            notes.add("the expiry date is limited by " + maxLifetime);
         }
         notes.addAll(PveumFix.undoNotes(
                 access, tokens, (policy, token) -> policy.againstExpiry(expires, token.expires(), access.now())));

@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A token of which nobody knows what it is for is never revoked. */
+/** A token with an unknown purpose is never revoked. */
 @CheckInfo(
         title = "Every API token has an owner and a purpose",
         problem = "An API token has no owner or no purpose",
@@ -75,13 +75,13 @@ public final class TokenOwnership implements AccessCheck {
                             "token has an owner and a purpose",
                             "tokens have an owner and a purpose"));
         }
-        return failFor("tokens without a known owner or purpose", tokens)
-                .expected("owner and purpose of each token, in the access list or in its comment");
+        return failFor("API tokens without a recorded owner or purpose", tokens)
+                .expected("an owner and a purpose for each token, in the access list or the token's comment");
     }
 
     private static Violation violationOf(Token token, boolean owned, boolean meant) {
         String missing = owned ? "purpose" : meant ? "owner" : "owner and purpose";
-        String words = (owned ? "" : " owner=NAME") + (meant ? "" : " purpose=\"WHAT FOR\"");
+        String words = (owned ? "" : " owner=NAME") + (meant ? "" : " purpose=\"PURPOSE\"");
         return violation(
                 Fault.of("undocumented-token", token.id())
                         .with("owner", owned)

@@ -34,10 +34,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Without privilege separation a token may whatever its user may, now and later. */
+/** Without privilege separation, a token has all current and future permissions of its user. */
 @CheckInfo(
         title = "Every API token has privilege separation",
-        problem = "An API token may do all that its user may",
+        problem = "An API token inherits all of its user's permissions",
         severity = Severity.HIGH,
         tags = {"tokens"},
         references = {
@@ -61,12 +61,12 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                 access.liveTokens().stream().filter(token -> !token.separated()).toList();
         if (tokens.isEmpty()) {
             return pass(
-                    "each of %s has privilege separation",
+                    "%s, none without privilege separation",
                     count(access.liveTokens().size(), "token", "tokens"));
         }
         return mending(access, policy, tokens)
                 .on(failFor(
-                                "tokens without privilege separation may all that their users may",
+                                "API tokens without privilege separation inherit all of their user's permissions",
                                 tokens.stream()
                                         .map(token -> violationOf(access, token))
                                         .toList())
@@ -75,25 +75,24 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
 
     // ------------------------------------------------------------------ the fix
 
-    /** How many rights that go are named in a note. */
+    /** The maximum number of lost privileges listed in a note. */
     private static final int NAMED = 3;
 
     private static Mending mending(Access access, Policy policy, List<Token> tokens) {
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) ->
                 Mending.refused(
-                        "what a token needs stands in the access list, and " + why,
-                        "scan again: until then nobody can tell what it would lose");
+                        "the fix requires the token permissions from the access list; " + why,
+                        "scan again, so that the required permissions can be determined");
             case Reading.Known<Optional<AccessList>>(var list) ->
                 access.isTooMuch(tokens.size())
                         ? Mending.refused(
-                                "what they may is more than is looked through",
-                                "look at user.cfg: somebody has blown it up")
+                                "there are too many tokens and paths to evaluate", "find out why user.cfg is so large")
                         : list.map(known -> asListed(access, known, tokens)).orElseGet(() -> asUsed(access, tokens));
         };
     }
 
-    /** An entry of a token without privilege separation has no effect, so that putting it there breaks nothing. */
+    /** The entries of a token without privilege separation have no effect, so adding them first breaks nothing. */
     private static Mending asListed(Access access, AccessList list, List<Token> tokens) {
         PermissionSimulation simulation = new PermissionSimulation(access.config());
         FixBlockers blockers = new FixBlockers();
@@ -110,13 +109,13 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
     }
 
     /**
-     * Gives a token what the list has for it, and then no more than that.
+     * Adds a token's entries from the list, then enables privilege separation.
      *
-     * @return why it cannot be done
+     * @return the reason if that is not possible
      */
     static Optional<String> separate(PermissionSimulation simulation, UserConfig config, AccessList list, Token token) {
         if (list.token(token.id()).filter(entry -> !entry.separated()).isPresent()) {
-            return Optional.of("the access list says that %s has no privilege separation".formatted(token.id()));
+            return Optional.of("the access list disables privilege separation for %s".formatted(token.id()));
         }
         Optional<String> blocker = ListedRights.put(simulation, config, list, Principal.token(token.id()));
         if (blocker.isEmpty() && !token.separated()) {
@@ -126,7 +125,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
     }
 
     private static String toList(Token token) {
-        return "say in the access list what it needs, on the narrowest path: tokens: [{ id: '%1$s', privilege_separation: true }], acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
+        return "define the token's permissions in the access list, on the narrowest path: tokens: [{ id: '%1$s', privilege_separation: true }], acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
                 .formatted(Clean.line(token.id()));
     }
 
@@ -142,8 +141,8 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
             }
         }
         return lost.isEmpty()
-                ? "%s keeps all that it may, by entries of its own".formatted(token.id())
-                : "%s keeps what the access list gives it, and loses rights on %s: %s%s"
+                ? "%s keeps all of its permissions through its own ACL entries".formatted(token.id())
+                : "%s keeps the permissions from the access list and loses privileges on %s: %s%s"
                         .formatted(
                                 token.id(),
                                 count(lost.size(), "path", "paths"),
@@ -151,7 +150,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                                 lost.size() > NAMED ? "; and more" : "");
     }
 
-    /** Without a list: what its user has now, so that it may afterwards exactly what it may now. */
+    /** Without an access list, copies the user's current entries, so that the token's permissions stay the same. */
     private static Mending asUsed(Access access, List<Token> tokens) {
         PermissionSimulation simulation = new PermissionSimulation(access.config());
         FixBlockers blockers = new FixBlockers();
@@ -159,7 +158,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         for (Token token : tokens) {
             if (access.isAdministrative(Principal.user(token.user()))) {
                 blockers.add(
-                        "%s is a token of %s, who may everything: a copy of that would be an administrator's entry for a token, and what it needs stands in no access list"
+                        "%s belongs to administrator %s: copying the user's entries would make the token an administrator, and no access list defines its permissions"
                                 .formatted(token.id(), token.user()),
                         toList(token));
                 continue;
@@ -170,12 +169,12 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                     .findFirst();
             if (odd.isPresent()) {
                 blockers.add(
-                        "%s has %s, which Proxmox VE asks for nowhere and pveum adds to nobody"
+                        "%s has the entry %s, which pveum cannot copy because the path is not valid"
                                 .formatted(token.user(), odd.get().words()),
-                        "remove it first: holdfast fix --checks access.orphaned-acls");
+                        "remove that entry first: holdfast fix --checks access.orphaned-acls");
                 continue;
             }
-            // A user's entry and one of a group of his on the same path may differ in whether they count below.
+            // A user's entry and a group's entry on the same path may differ in propagation.
             Map<List<String>, Boolean> below = new LinkedHashMap<>();
             grants.forEach(
                     grant -> below.merge(List.of(grant.path(), grant.role()), grant.propagate(), Boolean::logicalOr));
@@ -184,8 +183,8 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
             simulation.separate(token);
             notes.add(
                     grants.isEmpty()
-                            ? "%s may nothing, as before: %s has no ACL entry".formatted(token.id(), token.user())
-                            : "%s gets copies of what %s has (%s), and may what it may now; the next step is to narrow them"
+                            ? "%s still has no permissions: %s has no ACL entries".formatted(token.id(), token.user())
+                            : "%s keeps its current permissions through a copy of the ACL of %s (%s); narrow them afterwards"
                                     .formatted(token.id(), token.user(), count(grants.size(), "entry", "entries")));
         }
         Permissions after = new Permissions(simulation.after());
@@ -200,15 +199,18 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                             .equals(after.at(subject, place).privileges()))
                     .findFirst()
                     .ifPresent(place -> blockers.add(
-                            "with privilege separation and what %s has, %s would lose rights on %s: an entry of its own there, without effect so far, would count"
+                            "with privilege separation and the entries of %s, %s would lose privileges on %s, where one of its own unused entries would take effect"
                                     .formatted(token.user(), token.id(), place),
-                            "look what it has: pveum acl list",
-                            "take its own entry away, or give it what it needs there"));
+                            "review the token's entries: pveum acl list",
+                            "remove that entry, or grant the token the required role on that path"));
         }
         return blockers.isEmpty() ? simulation.mending(access, notes) : blockers.refused();
     }
 
-    /** What its user has, himself and by his groups. Denials need no copy: a token never has what its user has not. */
+    /**
+     * The entries of the token's user, direct and through groups. NoAccess need not be copied, because a token never
+     * has more than its user.
+     */
     private static List<Grant> grantsOf(Access access, Token token) {
         Set<Principal> identities = new HashSet<>();
         identities.add(Principal.user(token.user()));
@@ -219,7 +221,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                 .toList();
     }
 
-    // ------------------------------------------------------------------ words
+    // ------------------------------------------------------------------ messages
 
     private static Violation violationOf(Access access, Token token) {
         Principal user = Principal.user(token.user());
@@ -237,8 +239,8 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                                         token.id(),
                                         grants.isEmpty()
                                                 ? user.id().equals(UserConfig.ROOT)
-                                                        ? "root@pam may everything"
-                                                        : token.user() + " has no ACL entry"
+                                                        ? "root@pam has full access"
+                                                        : token.user() + " has no ACL entries"
                                                 : "its user has "
                                                         + grants.stream()
                                                                 .limit(5)

@@ -26,10 +26,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Proxmox VE does not keep how old a secret is; the access list or the token's comment has to. */
+/** Proxmox VE does not record the age of a secret, so it must come from the access list or the token's comment. */
 @CheckInfo(
-        title = "Every API token's secret is younger than the policy's limit",
-        problem = "An API token's secret is too old, or of unknown age",
+        title = "API token secrets are rotated within the policy's limit",
+        problem = "An API token's secret is too old or of unknown age",
         severity = Severity.MEDIUM,
         tags = {"tokens"},
         references = {
@@ -71,19 +71,19 @@ public final class TokenRotation implements AccessCheck {
         if (!old.isEmpty()) {
             List<Violation> all = new ArrayList<>(old);
             all.addAll(unknown);
-            Verdict.Fail fail = failFor("tokens with secrets older than %d days".formatted(limit), old)
-                    .expected("secrets of at most %d days".formatted(limit));
+            Verdict.Fail fail = failFor("API tokens with secrets older than %d days".formatted(limit), old)
+                    .expected("secrets at most %d days old".formatted(limit));
             return Access.comparedOn(fail, unknown)
                     .comparedOn("max-days", limit)
                     .evidence(all.stream().map(Violation::evidence).toList());
         }
         if (!unknown.isEmpty()) {
-            return failFor("nobody knows how old the secrets of these tokens are", unknown)
-                    .expected("a day for each token, in the access list or in its comment")
+            return failFor("API tokens with secrets of unknown age", unknown)
+                    .expected("a creation or rotation date for each token, in the access list or the token's comment")
                     .severity(Severity.LOW);
         }
         return pass(
-                "%s of at most %d days",
+                "%s at most %d days old",
                 count(access.liveTokens().size(), "token has a secret", "tokens have secrets"), limit);
     }
 
@@ -100,13 +100,13 @@ public final class TokenRotation implements AccessCheck {
                 token.id(),
                 line(
                         token.line(),
-                        "token %s has its secret since %s, %s days"
+                        "token %s: the secret dates from %s (%s days old)"
                                 .formatted(token.id(), since, today.toEpochDay() - since.toEpochDay())),
-                "make its successor, with the same rights: holdfast token rotate %s --secret-file FILE"
+                "create a replacement token with the same permissions: holdfast token rotate %s --secret-file FILE"
                         .formatted(PveumAdvice.word(token.id())),
-                "when nothing uses the old one any more, the same command once more, or: "
+                "once the old token is no longer used, repeat that command or run: "
                         + PveumAdvice.removeToken(config, token),
-                "with libpve-access-control 9.1 and newer, in one step that stops whatever has the old secret: "
+                "or, with libpve-access-control 9.1 or later, regenerate the secret, which invalidates the old one immediately: "
                         + PveumAdvice.modifyToken(token, "--regenerate 1"));
     }
 
@@ -120,9 +120,9 @@ public final class TokenRotation implements AccessCheck {
                         "token %s: %s"
                                 .formatted(
                                         token.id(),
-                                        since.map(day -> "its date %s has not come yet".formatted(day))
-                                                .orElse("no date in the access list or in its comment"))),
-                "write the day on which it got its secret to its comment: "
+                                        since.map(day -> "the date %s is in the future".formatted(day))
+                                                .orElse("no date in the access list or the token's comment"))),
+                "add the secret's creation date to the token's comment: "
                         + Pveum.LOCALE
                         + PveumAdvice.modifyToken(
                                 token,

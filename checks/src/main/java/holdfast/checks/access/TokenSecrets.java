@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 
-/** A secret without a token waits for a token of that name; a token without a secret can never be used. */
+/** An orphaned secret becomes valid when a token of that name reappears. A token without a secret can never be used. */
 @CheckInfo(
         title = "user.cfg and token.cfg have the same API tokens",
         problem = "user.cfg and token.cfg have different API tokens",
@@ -40,7 +40,7 @@ public final class TokenSecrets implements AccessCheck {
     private static Verdict judge(Access access) {
         return switch (access.files().secrets()) {
             case Reading.Unknown<SortedSet<String>>(var why) ->
-                unknown("which tokens have a secret could not be read: %s", why);
+                unknown("the token IDs in token.cfg could not be read: %s", why);
             case Reading.Known<SortedSet<String>>(var secrets) -> judge(access, secrets);
         };
     }
@@ -68,9 +68,9 @@ public final class TokenSecrets implements AccessCheck {
                                 PveumAdvice.word(token.tokenName()));
                 orphans.add(violation(
                         Fault.of("secret-without-token", id).with("user-exists", user),
-                        id + " (a secret alone)",
-                        "token.cfg: a secret for %s, which user.cfg does not have%s"
-                                .formatted(id, user ? "" : ", nor its user"),
+                        id + " (orphaned secret)",
+                        "token.cfg has a secret for %s, but the token is not in user.cfg%s"
+                                .formatted(id, user ? "" : ", and neither is its user"),
                         user
                                 ? make
                                 : "%s --enable 0 && %s && %s"
@@ -81,8 +81,9 @@ public final class TokenSecrets implements AccessCheck {
             }
         }
         if (orphans.isEmpty()) {
-            return pass("%s, in user.cfg and in token.cfg", count(secrets.size(), "token", "tokens"));
+            return pass("%s in both user.cfg and token.cfg", count(secrets.size(), "token", "tokens"));
         }
-        return failFor("user.cfg and token.cfg disagree about", orphans).expected("the same tokens in both files");
+        return failFor("API tokens that are in only one of user.cfg and token.cfg", orphans)
+                .expected("the same tokens in both files");
     }
 }

@@ -34,10 +34,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** A token works from wherever its secret is: one that was stolen is used from somewhere else. */
+/** A token works from any address, so use from an unexpected one may indicate a stolen secret. */
 @CheckInfo(
-        title = "The API log shows tokens only from their expected addresses",
-        problem = "An API token is used from somewhere else",
+        title = "API tokens are used only from their expected addresses",
+        problem = "An API token is used from an unexpected address",
         severity = Severity.MEDIUM,
         tags = {"tokens"},
         references = {
@@ -46,13 +46,13 @@ import java.util.stream.Collectors;
         })
 public final class TokenSources implements AccessCheck {
 
-    /** So long a token has to be known before a new address says anything. */
+    /** The days of history required before a new address is significant. */
     private static final int KNOWN = 30;
 
-    /** So long an address is new. */
+    /** The number of days for which an address counts as new. */
     private static final int NEW = 7;
 
-    /** The nodes of a Kubernetes cluster may share a token; that many other machines seldom do. */
+    /** The nodes of a Kubernetes cluster may share a token, but rarely do this many machines. */
     private static final int MANY = 16;
 
     @Override
@@ -94,22 +94,25 @@ public final class TokenSources implements AccessCheck {
             }
         }
         if (!violations.isEmpty()) {
-            return failFor("used from somewhere else", violations)
+            return failFor("API tokens used from unexpected addresses", violations)
                     .expected(
-                            "calls from the networks in from: of the access list, or from where each was used before");
+                            "requests only from previously seen addresses, or from the token's networks in the access list (from:)");
         }
         return switch (access.log()) {
             case Reading.Unknown<AccessLog>(var why) -> access.unknown(why);
             case Reading.Known<AccessLog> log
-            when young.isEmpty() -> pass("every API token that was used was used from where it belongs");
+            when young.isEmpty() -> pass("no API token was used from an unexpected address");
             case Reading.Known<AccessLog> log ->
                 notApplicable(
-                        "from where %s may be used is not in the access list (from:), and stored scans have not watched for %d days yet",
+                        "the access list has no source networks (from:) for %s, and stored scans do not cover %d days yet",
                         names(young), KNOWN);
         };
     }
 
-    /** From where a token was used on each day of the logs; the members' own addresses say nothing of who it was. */
+    /**
+     * A token's source addresses for each day in the logs. Members' own addresses are excluded, because they do not
+     * identify the client.
+     */
     private static Map<LocalDate, SortedSet<String>> recent(Access access, Token token) {
         Map<LocalDate, SortedSet<String>> days = new TreeMap<>(Comparator.reverseOrder());
         for (AccessLog.Use use : access.readLogs().by(token.id())) {
@@ -134,7 +137,7 @@ public final class TokenSources implements AccessCheck {
                                         .with("address", strangers.keySet())
                                         .with("from", from),
                                 token,
-                                "used from %s, and the access list has %s"
+                                "used from %s, but the access list allows only %s"
                                         .formatted(
                                                 names(strangers.entrySet().stream()
                                                         .map(one -> "%s on %s".formatted(one.getKey(), one.getValue()))
@@ -164,7 +167,7 @@ public final class TokenSources implements AccessCheck {
                         .as(Severity.LOW));
     }
 
-    /** Whether scans have seen all uses for long enough, up to where today's logs begin. */
+    /** Whether stored scans cover enough days, with no gap before the current logs. */
     private static boolean isWatched(Access access, Memory known, LocalDate today) {
         return known.told()
                 .filter(told -> !told.first().isAfter(today.minusDays(KNOWN)))
@@ -173,7 +176,7 @@ public final class TokenSources implements AccessCheck {
                 .isPresent();
     }
 
-    /** A new place of a token that was used from the same ones all the time before. */
+    /** Finds a new address of a token whose addresses were stable before. */
     private static Optional<Violation> stranger(Access access, Token token, Memory known, LocalDate today) {
         if (!isWatched(access, known, today)) {
             return Optional.empty();
@@ -191,7 +194,7 @@ public final class TokenSources implements AccessCheck {
             if (first.isAfter(today.minusDays(NEW))) {
                 fresh.add("%s since %s".formatted(place.getKey(), first));
             } else if (first.isAfter(today.minusDays(KNOWN))) {
-                // Its addresses change: one more says nothing.
+                // Its addresses change often, so another one is not significant.
                 return Optional.empty();
             } else {
                 before.add(place.getKey());
@@ -208,11 +211,11 @@ public final class TokenSources implements AccessCheck {
                                                         .toList())
                                         .with("before", before),
                                 token,
-                                "used from %s, and before only from %s".formatted(names(fresh), names(before)))
+                                "used from %s, but previously only from %s".formatted(names(fresh), names(before)))
                         .as(Severity.MEDIUM));
     }
 
-    /** An address; of IPv6 its network, in which a machine may have a new one every day. */
+    /** Returns the address or, for IPv6, its /64 network, in which a machine may change its address daily. */
     private static String place(String address) {
         return address.contains(":")
                 ? Cidr.enclosing(address + "/64").map(Cidr::toString).orElse(address)
@@ -224,8 +227,9 @@ public final class TokenSources implements AccessCheck {
                 fault,
                 token.id(),
                 line(token.line(), "token %s: %s".formatted(token.id(), what)),
-                "look at what it did: holdfast token trace " + PveumAdvice.word(token.id()),
-                "if that was a stranger: holdfast token revoke %s --watch 10m".formatted(PveumAdvice.word(token.id())),
-                "if it belongs there, name its networks in the access list (from:)");
+                "review the token's activity: holdfast token trace " + PveumAdvice.word(token.id()),
+                "if the use was unauthorized, revoke the token: holdfast token revoke %s --watch 10m"
+                        .formatted(PveumAdvice.word(token.id())),
+                "if the use is legitimate, add the networks to the token's from: in the access list");
     }
 }

@@ -17,10 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A privilege that the release does not know is left out: the role gives less than its author meant. */
+/** Proxmox VE ignores a privilege that it does not know, so the role grants less than intended. */
 @CheckInfo(
-        title = "Roles hold only privileges that the release knows",
-        problem = "A role has privileges that the release does not know",
+        title = "Roles contain only privileges that this Proxmox VE version supports",
+        problem = "A role contains privileges that this Proxmox VE version does not support",
         severity = Severity.MEDIUM,
         tags = {"acl", "upgrade"},
         references = {
@@ -39,35 +39,35 @@ public final class UnknownPrivileges implements AccessCheck {
                 .filter(role -> !role.unknown().isEmpty())
                 .toList();
         if (roles.isEmpty()) {
-            return pass("every privilege of every role is known here");
+            return pass("all roles contain only supported privileges");
         }
         return Mending.of(remedy(access, roles))
                 .on(failFor(
-                                "roles with privileges that this release does not know",
+                                "roles with privileges that this Proxmox VE version does not support",
                                 roles.stream()
                                         .map(UnknownPrivileges::violationOf)
                                         .toList())
-                        .expected("privileges of the installed libpve-access-control"));
+                        .expected("only privileges that the installed libpve-access-control supports"));
     }
 
     private static Remedy remedy(Access access, List<Role> roles) {
         if (PveumFix.haveDifferentReleases(access)) {
             return Remedy.refused(
-                    "the members have different releases of libpve-access-control, and another one may know the privilege",
+                    "the members run different versions of libpve-access-control, so the privilege may be valid on another member",
                     "upgrade all members first");
         }
         List<Change> changes = new ArrayList<>();
         roles.stream().filter(role -> !role.builtIn()).forEach(role -> changes.add(PveumFix.writeRole(role)));
         if (changes.isEmpty()) {
-            // The roles that come with Proxmox VE are never written.
-            changes.add(PveumFix.writeAnew("without lines for roles that come with it"));
+            // Built-in roles are never written to the file.
+            changes.add(PveumFix.writeAnew("without the lines for built-in roles"));
         }
         return PveumFix.remedy(
                 access,
                 PveumFix.odd(roles.stream().map(Role::name).toList()),
                 changes,
-                "nobody gains or loses a right: the privileges that go had no effect; what takes their place is for you to add",
-                "an undo does not bring them back: pveum takes no privilege that it does not know");
+                "effective permissions do not change, because the removed privileges had no effect; add any replacements manually",
+                "an undo cannot restore the removed privileges, because pveum rejects unknown privileges");
     }
 
     private static Violation violationOf(Role role) {
@@ -75,12 +75,12 @@ public final class UnknownPrivileges implements AccessCheck {
         List<String> advice = new ArrayList<>();
         if (role.unknown().contains("VM.Monitor")) {
             advice.add(
-                    "Proxmox VE 9 has Sys.Audit for the monitor and VM.GuestAgent.* for the guest agent in the place of VM.Monitor: add those that %s needs"
+                    "Proxmox VE 9 replaces VM.Monitor with Sys.Audit (monitor) and VM.GuestAgent.* (guest agent): add the ones that %s needs"
                             .formatted(role.name()));
         }
         advice.add(
                 role.builtIn()
-                        ? "the role %s comes with Proxmox VE and cannot be changed: its line goes with the next change of users or rights"
+                        ? "role %s is built in and cannot be modified; its line is dropped with the next change to users or permissions"
                                 .formatted(role.name())
                         : "pveum role modify %s --privs %s"
                                 .formatted(
@@ -93,7 +93,7 @@ public final class UnknownPrivileges implements AccessCheck {
                 "%s (%s)".formatted(role.name(), unknown),
                 line(
                         role.line(),
-                        "role %s: %s is not known; it gives %s"
+                        "role %s: unsupported: %s; the role grants %s"
                                 .formatted(
                                         role.name(),
                                         unknown,

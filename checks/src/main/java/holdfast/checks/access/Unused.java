@@ -18,17 +18,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which accounts nobody used for as long as the policy says, by the members' logs and by earlier scans. */
+/** Finds accounts that were not used within the policy's period, according to the members' logs and earlier scans. */
 final class Unused {
 
     /**
-     * Something that is used or not.
+     * A user or token whose use is tracked.
      *
-     * @param id as the log names it
-     * @param kind what a person calls it
-     * @param line of user.cfg
-     * @param withTokens whether uses of its tokens are its uses, too, of those that are gone as well
-     * @param advice what to do when nobody uses it
+     * @param id its id in the log
+     * @param kind its type, for messages
+     * @param line its line in user.cfg
+     * @param withTokens whether use of its tokens counts too, including deleted tokens
+     * @param advice what to do if it is unused
      */
     record Account(String id, String kind, int line, boolean withTokens, String... advice) {
 
@@ -57,7 +57,7 @@ final class Unused {
         accounts.stream()
                 .filter(account ->
                         known.newSince(account.id()).filter(limit::isBefore).isEmpty())
-                // Who was never there stands before who was not there lately.
+                // Accounts that were never used come first.
                 .sorted(Comparator.comparing(account -> account.lastUse(known).orElse(LocalDate.MIN)))
                 .forEach(account -> {
                     Optional<LocalDate> last = account.lastUse(known);
@@ -66,18 +66,18 @@ final class Unused {
                     }
                 });
         if (unused.isEmpty()) {
-            return pass("%s was used within %d days, or is newer", all, wanted);
+            return pass("%s was used or created within the last %d days", all, wanted);
         }
         if (since.isAfter(limit)) {
             return notApplicable(
-                    "%s, day %s of %d: no use of %s so far; each stored scan adds to the history",
+                    "%s, day %s of %d: no use of %s recorded so far; each stored scan extends the history",
                     Verdict.COLLECTING,
                     today.toEpochDay() - since.toEpochDay(),
                     wanted,
                     names(unused.keySet().stream().map(Account::id).toList()));
         }
         return failFor(
-                        "not used for %d days, or new".formatted(wanted),
+                        "accounts with no recorded use in the last %d days".formatted(wanted),
                         unused.entrySet().stream()
                                 .map(one -> violation(
                                         Fault.of("unused", one.getKey().id())
@@ -93,12 +93,11 @@ final class Unused {
                                                                 one.getKey().id(),
                                                                 one.getValue()
                                                                         .map(day -> "last used on " + day)
-                                                                        .orElse(
-                                                                                "no use since %s, from when on uses are known"
-                                                                                        .formatted(since.toString())))),
+                                                                        .orElse("not used since records began on %s"
+                                                                                .formatted(since.toString())))),
                                         one.getKey().advice()))
                                 .toList())
-                .expected("a use within %d days".formatted(wanted))
+                .expected("activity within the last %d days".formatted(wanted))
                 .comparedOn("max-days", wanted);
     }
 }

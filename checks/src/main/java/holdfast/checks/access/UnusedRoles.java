@@ -21,10 +21,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A role that no entry uses is what somebody finds, and gives, without knowing why it was made. */
+/** An unused role may later be assigned by an administrator who does not know why it was created. */
 @CheckInfo(
-        title = "Every role of one's own is used",
-        problem = "A role of one's own is not used",
+        title = "Every custom role is in use",
+        problem = "A custom role is not in use",
         severity = Severity.LOW,
         tags = {"acl", "hygiene"},
         references = {"Proxmox VE Administration Guide, User Management, Roles"})
@@ -55,12 +55,12 @@ public final class UnusedRoles implements AccessCheck {
                 .map(role -> violation(
                         Fault.of("unused-role", role.name()),
                         role.name(),
-                        line(role.line(), "role %s: no ACL entry names it".formatted(role.name())),
+                        line(role.line(), "role %s is not used by any ACL entry".formatted(role.name())),
                         "pveum role delete %s".formatted(PveumAdvice.word(role.name()))))
                 .toList();
         if (roles.isEmpty()) {
-            return pass("every role that does not come with Proxmox VE is used, or in the access list");
+            return pass("every custom role is in use or in the access list");
         }
-        return failFor("roles that no ACL entry uses", roles).expected("roles that somebody has");
+        return failFor("custom roles that no ACL entry uses", roles).expected("no unused custom roles");
     }
 }

@@ -11,7 +11,7 @@ import holdfast.probe.Reading;
 import java.util.List;
 import java.util.SortedSet;
 
-/** A token that nobody uses is a key whose loss nobody notices. */
+/** The theft of an unused token is likely to go unnoticed. */
 @CheckInfo(
         title = "Every API token was used recently",
         problem = "An API token was not used recently",
@@ -43,12 +43,12 @@ public final class UnusedTokens implements AccessCheck {
                                         "token",
                                         token.line(),
                                         /* withTokens= */ false,
-                                        "see that nothing asks for it, and remove it: holdfast token revoke %s --watch 10m"
+                                        "revoke the token and watch for clients that still use it: holdfast token revoke %s --watch 10m"
                                                 .formatted(PveumAdvice.word(token.id()))))
                                 .toList()));
     }
 
-    /** Whether anybody could use it; one without a secret is told by access.token-secrets. */
+    /** Whether the token can be used at all. access.token-secrets reports tokens without a secret. */
     private static boolean isUsable(Access access, Token token) {
         return access.config()
                         .user(token.user())

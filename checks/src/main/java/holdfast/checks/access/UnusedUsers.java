@@ -9,7 +9,9 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import java.util.List;
 
-/** Proxmox VE does not keep a last login: the access log does for about a week, and stored scans remember what it said. */
+/**
+ * Proxmox VE does not record the last login. The access log covers about a week, and stored scans extend that history.
+ */
 @CheckInfo(
         title = "Every enabled user has used the API recently",
         problem = "An enabled user has not used the API recently",
@@ -33,7 +35,7 @@ public final class UnusedUsers implements AccessCheck {
                 access -> Unused.judge(
                         access,
                         policy,
-                        "every enabled user or one of its tokens",
+                        "every enabled user (or one of its tokens)",
                         access.config().users().values().stream()
                                 .filter(user -> user.isActive(access.now())
                                         && !user.id().equals(UserConfig.ROOT))
@@ -43,7 +45,8 @@ public final class UnusedUsers implements AccessCheck {
                                         user.line(),
                                         /* withTokens= */ true,
                                         PveumAdvice.modifyUser(user.id(), "--enable 0"),
-                                        "or, when nobody needs it: " + PveumAdvice.user("delete", user.id())))
+                                        "or delete the user if it is no longer needed: "
+                                                + PveumAdvice.user("delete", user.id())))
                                 .toList()));
     }
 }

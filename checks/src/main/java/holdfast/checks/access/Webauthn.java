@@ -22,15 +22,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A browser uses a key only on the name that it was made for, and only over a certificate that it trusts for that name. */
+/**
+ * A browser uses a WebAuthn key only for the domain it was registered for, and only with a trusted certificate for that
+ * name.
+ */
 @CheckInfo(
         title = "The WebAuthn settings match the members' certificates",
-        problem = "WebAuthn does not work under the name of the web interface",
+        problem = "The WebAuthn settings do not match the web interface's hostname",
         severity = Severity.MEDIUM,
         tags = {"second-factor", "tls"},
         references = {
             "Proxmox VE Administration Guide, User Management, Two-Factor Authentication, WebAuthn",
-            "W3C Web Authentication Level 2, 5.1.2: the RP ID is the origin's domain or one above it",
+            "W3C Web Authentication Level 2, 5.1.2: the RP ID is the origin's domain or a parent domain",
             "pve-access-control src/PVE/AccessControl.pm, configure_u2f_and_wa()"
         })
 public final class Webauthn implements AccessCheck {
@@ -50,7 +53,7 @@ public final class Webauthn implements AccessCheck {
             return unknown("the webauthn setting of datacenter.cfg could not be read: %s", why);
         }
         if (access.files().factors() instanceof Reading.Unknown<SecondFactors>(var why)) {
-            return unknown("who has WebAuthn keys could not be read: %s", why);
+            return unknown("the users' WebAuthn keys could not be read: %s", why);
         }
         Map<String, String> setting =
                 access.files().webauthn() instanceof Reading.Known<Map<String, String>>(var known) ? known : Map.of();
@@ -61,9 +64,9 @@ public final class Webauthn implements AccessCheck {
                 : List.of();
         if (setting.isEmpty()) {
             return users.isEmpty()
-                    ? notApplicable("nobody has a WebAuthn key, and datacenter.cfg has no webauthn setting")
+                    ? notApplicable("no user has a WebAuthn key, and datacenter.cfg has no webauthn setting")
                     : mismatch(
-                                    "datacenter.cfg has no webauthn setting, so the keys of %s cannot be used"
+                                    "datacenter.cfg has no webauthn setting, so the WebAuthn keys of %s cannot be used"
                                             .formatted(names(users)),
                                     "none",
                                     setting,
@@ -78,24 +81,20 @@ public final class Webauthn implements AccessCheck {
         Optional<String> origin = Optional.ofNullable(setting.get("origin"));
         Optional<String> host = origin.flatMap(Webauthn::host);
         if (origin.isPresent() && host.isEmpty()) {
-            return mismatch(
-                            "the origin of webauthn is not an https address of a host",
-                            origin.get(),
-                            setting,
-                            List.of())
+            return mismatch("the WebAuthn origin is not a valid HTTPS URL", origin.get(), setting, List.of())
                     .comparedOn("invalid-origin");
         }
         if (!id.matches("[a-z0-9]([a-z0-9.-]*[a-z0-9])?") || id.matches("[0-9.]+")) {
             return mismatch(
-                            "the id of webauthn is not a host's name; browsers take no address",
-                            id.isEmpty() ? "no id" : id,
+                            "the WebAuthn ID is not a valid hostname; browsers do not accept IP addresses",
+                            id.isEmpty() ? "no ID" : id,
                             setting,
                             List.of())
                     .comparedOn("invalid-id");
         }
         if (host.filter(name -> !isBelow(name, id)).isPresent()) {
             return mismatch(
-                            "the id of webauthn, %s, is neither the origin's host %s nor a domain above it"
+                            "the WebAuthn ID %s is neither the origin's hostname %s nor a parent domain of it"
                                     .formatted(id, host.get()),
                             id,
                             setting,
@@ -124,10 +123,10 @@ public final class Webauthn implements AccessCheck {
             return unknown("the certificate of %s could not be read", names(unread));
         }
         return fits
-                ? pass("%s is among the names that the members' certificates are for", host.orElse(id))
+                ? pass("a member's certificate covers the WebAuthn domain %s", host.orElse(id))
                 : mismatch(
-                                "no member serves a certificate for %s"
-                                        .formatted(host.orElse(id + " or a name below it")),
+                                "no member serves a certificate for the WebAuthn domain %s"
+                                        .formatted(host.orElse(id + " or a subdomain")),
                                 "certificates for other names",
                                 setting,
                                 evidence)
@@ -148,7 +147,7 @@ public final class Webauthn implements AccessCheck {
         lines.addAll(evidence);
         return Verdict.fail("%s", because)
                 .expected(
-                        "an id that is the name of the web interface or a domain above it, and a certificate for that name")
+                        "a WebAuthn ID that is the web interface's hostname or a parent domain, and a certificate for that hostname")
                 .actual(actual)
                 .evidence(lines)
                 .comparedOn(
@@ -157,12 +156,12 @@ public final class Webauthn implements AccessCheck {
                                 .map(entry -> entry.getKey() + "=" + entry.getValue())
                                 .toList())
                 .advice(
-                        "with the name that people type in the place of HOST: pvesh set /cluster/options --webauthn 'rp=NAME,origin=https://HOST:8006,id=HOST'",
-                        "a change of id makes every key that is registered useless: each user registers his anew, so each needs another factor or recovery keys first",
-                        "a certificate for that name: see certificate.served");
+                        "configure WebAuthn, replacing HOST with the hostname that users enter in the browser: pvesh set /cluster/options --webauthn 'rp=NAME,origin=https://HOST:8006,id=HOST'",
+                        "before changing the ID, make sure that each user has another second factor or recovery keys: all WebAuthn keys must be registered again",
+                        "install a certificate for that hostname: see certificate.served");
     }
 
-    /** The host of {@code https://pve.example.com:8006}. */
+    /** Extracts the hostname from an origin such as {@code https://pve.example.com:8006}. */
     private static Optional<String> host(String origin) {
         java.util.regex.Matcher matcher = ORIGIN.matcher(origin.toLowerCase(Locale.ROOT));
         return matcher.matches() ? Optional.of(matcher.group(1)) : Optional.empty();
@@ -174,7 +173,7 @@ public final class Webauthn implements AccessCheck {
         return host.equals(domain) || host.endsWith("." + domain);
     }
 
-    /** A wildcard stands for one label (RFC 9525, 6.3). */
+    /** A wildcard matches exactly one label (RFC 9525, 6.3). */
     private static boolean covers(String name, String host) {
         int dot = host.indexOf('.');
         return name.equals(host)

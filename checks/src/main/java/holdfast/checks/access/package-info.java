@@ -1,4 +1,4 @@
-/** Questions about users, API tokens, ACLs, roles, realms and second factors: who may do what, and with what proof. */
+/** Checks of users, API tokens, ACLs, roles, realms and two-factor authentication. */
 @NullMarked
 package holdfast.checks.access;
 
