@@ -1,8 +1,8 @@
-# holdfast in a container, from the package that ./package has made.
+# Container image for holdfast, built from the Debian package that ./package creates.
 #
 #   docker build -f Containerfile -t holdfast .
 #   docker run --rm -v ~/.ssh:/home/holdfast/.ssh:ro holdfast scan -i root@pve1.example.com,
-# Pods run as the second user (deploy/kubernetes, holdfast schedule print), who enters the first one's home, where their files are mounted.
+# Pods (deploy/kubernetes, holdfast schedule print) run as holdfast-pod, with their files mounted in /home/holdfast.
 ARG BASE=docker.io/library/debian:13-slim
 FROM $BASE
 # The demo needs Perl's standard library.

@@ -20,7 +20,7 @@
   <build>
     <resources>
       <resource>
-        <!-- What lands on nodes lives in one folder at the top, so that one review covers it. -->
+        <!-- Files written to nodes are in one top-level directory, so that they can be reviewed together. -->
         <directory>${project.basedir}/../templates</directory>
         <targetPath>templates</targetPath>
         <includes>
@@ -28,7 +28,7 @@
         </includes>
       </resource>
       <resource>
-        <!-- A check's page and its scripts sit beside its class. -->
+        <!-- A check's page and scripts are stored next to its class. -->
         <directory>src/main/java</directory>
         <includes>
           <include>**/*.conf</include>
@@ -42,7 +42,7 @@
 
   <profiles>
     <profile>
-      <!-- Who only wants to run the program neither builds the tests nor fetches what they need: -Dmaven.test.skip. -->
+      <!-- With -Dmaven.test.skip, neither compile the tests nor download their dependencies. -->
       <id>tests</id>
       <activation>
         <property>

@@ -10,7 +10,7 @@
   <name>holdfast command line</name>
 
   <properties>
-    <!-- What the program says that it is; a packaged program has the number of its commits in it. -->
+    <!-- The version that the program reports. Packaged builds include the commit count. -->
     <holdfast.version>${project.version}</holdfast.version>
   </properties>
 
@@ -35,7 +35,7 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <!-- The libraries' own logging stays silent: what a person needs is in our messages. -->
+      <!-- Disable library logging; holdfast's own messages contain what users need. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
       <scope>runtime</scope>
@@ -91,7 +91,8 @@
               </transformers>
               <filters>
                 <filter>
-                  <!-- SQLite's native library for where a controller runs: Linux, with either C library, and macOS; x86-64 and arm64. -->
+                  <!-- SQLite's native library for the supported controllers: Linux (glibc and musl) and macOS, on
+                       x86-64 and arm64. -->
                   <artifact>org.xerial:sqlite-jdbc</artifact>
                   <excludes>
                     <exclude>META-INF/versions/9/org/sqlite/nativeimage/**</exclude>
@@ -110,7 +111,7 @@
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
-                    <!-- Why the signatures go: docs/adr/0002. -->
+                    <!-- See docs/adr/0002 for why the signatures are removed. -->
                     <exclude>META-INF/*.SF</exclude>
                     <exclude>META-INF/*.DSA</exclude>
                     <exclude>META-INF/*.RSA</exclude>
@@ -124,7 +125,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- After the jar is packed. -->
+        <!-- Runs after the JAR is built. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.6.2</version>
@@ -154,7 +155,7 @@
 
   <profiles>
     <profile>
-      <!-- Who only wants to run the program neither builds the tests nor fetches what they need: -Dmaven.test.skip. -->
+      <!-- With -Dmaven.test.skip, neither compile the tests nor download their dependencies. -->
       <id>tests</id>
       <activation>
         <property>
@@ -194,7 +195,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- What ./package needs besides the jar: the list of libraries, and their licences. -->
+      <!-- The list of libraries and their licenses, which ./package needs in addition to the JAR. -->
       <id>package</id>
       <build>
         <plugins>

@@ -70,7 +70,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <!-- A class's scripts sit beside it. -->
+        <!-- A class's scripts are stored next to it. -->
         <directory>src/main/java</directory>
         <includes>
           <include>**/*.pl</include>
@@ -84,7 +84,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The test kit is used by the tests of the checks. -->
+            <!-- The tests of the checks module use the test kit. -->
             <goals>
               <goal>test-jar</goal>
             </goals>
@@ -96,7 +96,7 @@
 
   <profiles>
     <profile>
-      <!-- Who only wants to run the program neither builds the tests nor fetches what they need: -Dmaven.test.skip. -->
+      <!-- With -Dmaven.test.skip, neither compile the tests nor download their dependencies. -->
       <id>tests</id>
       <activation>
         <property>

@@ -25,7 +25,7 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- Users, tokens and rights have one model, which both kinds of practice nodes run. -->
+      <!-- Both kinds of simulated nodes share one model of users, tokens and permissions. -->
       <resource>
         <directory>image/standins/usr/share/perl5</directory>
         <includes>
@@ -51,7 +51,7 @@
 
   <profiles>
     <profile>
-      <!-- Who only wants to run the program neither builds the tests nor fetches what they need: -Dmaven.test.skip. -->
+      <!-- With -Dmaven.test.skip, neither compile the tests nor download their dependencies. -->
       <id>tests</id>
       <activation>
         <property>

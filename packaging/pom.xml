@@ -15,7 +15,7 @@
 
   <dependencies>
     <dependency>
-      <!-- Only so that the jar is there before this module's tests. -->
+      <!-- Ensures that the JAR is built before this module's tests. -->
       <groupId>holdfast</groupId>
       <artifactId>holdfast-cli</artifactId>
       <version>${project.version}</version>
