@@ -54,7 +54,7 @@ final class ChecksCommand implements Callable<Integer> {
         Check<?> check = Catalogue.ALL.stream()
                 .filter(one -> one.id().equals(wanted))
                 .findFirst()
-                .orElseThrow(() -> new UsageError("unknown check '%s'%s; run 'holdfast checks' to list all checks"
+                .orElseThrow(() -> new UsageError("unknown check '%s' (see 'holdfast checks')%s"
                         .formatted(
                                 wanted,
                                 Problems.hint(

@@ -202,6 +202,11 @@ record Completion(String kind, Map<String, String> words) {
             argument.completionCandidates().forEach(word -> offered.put(word, ""));
             return starting(offered, before, begun);
         }
+        if (argument instanceof OptionSpec option && option.longestName().equals("--notify")) {
+            return begun.startsWith("webhook=@")
+                    ? files(before + "webhook=@", begun.substring("webhook=@".length()))
+                    : starting(named(List.of("mail", "webhook", "command"), "="), before, begun);
+        }
         return switch (argument.paramLabel()) {
             case "FILE", "FILE|URL", "SOURCE" -> before.isEmpty() ? FILES : files(before, begun);
             case "DIR" -> before.isEmpty() ? DIRECTORIES : files(before, begun);
@@ -211,10 +216,7 @@ record Completion(String kind, Map<String, String> words) {
                         ? files(before + upTo(begun, '='), after(begun, '='))
                         : starting(named(ReportFormat.labels(), "="), before, begun);
             case "VARS" -> begun.startsWith("@") ? files(before + "@", begun.substring(1)) : NOTHING;
-            case "WAY=TO" ->
-                begun.startsWith("webhook=@")
-                        ? files(before + "webhook=@", begun.substring("webhook=@".length()))
-                        : starting(named(List.of("mail", "webhook", "command"), "="), before, begun);
+
             case "TOPIC" -> listed(named(Topic.labels(), ""), before, begun);
             case "ID" -> listed(checks(), before, begun);
             case "TAG" -> listed(tags(), before, begun);

@@ -66,9 +66,8 @@ final class TemplatesCommand implements Callable<Integer> {
         return TemplatesIndex.ALL.stream()
                 .filter(snippet -> snippet.name().equals(plain))
                 .findFirst()
-                .orElseThrow(
-                        () -> new UsageError("unknown template '%s'%s; run 'holdfast templates' to list all templates"
-                                .formatted(wanted, Problems.hint(plain, names))));
+                .orElseThrow(() -> new UsageError("unknown template '%s' (see 'holdfast templates')%s"
+                        .formatted(wanted, Problems.hint(plain, names))));
     }
 
     private void list(Templates templates, Snippet snippet) {

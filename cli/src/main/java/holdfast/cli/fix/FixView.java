@@ -78,14 +78,15 @@ final class FixView {
         return parts.isEmpty() ? "nothing" : parts;
     }
 
-    private static String undo(String run, List<Outcome> outcomes) {
+    private String undo(String run, List<Outcome> outcomes) {
         String command = "%s undo %s".formatted(RunOptions.program(), run);
         if (outcomes.stream().anyMatch(outcome -> outcome.state() == State.UNCONFIRMED)) {
             return command + "   (also queries the nodes whose state is unconfirmed)";
         }
         return outcomes.stream().anyMatch(outcome -> outcome.state() == State.APPLIED)
                 ? command
-                : "nothing to undo (for details: %s history %s)".formatted(RunOptions.program(), run);
+                : "nothing to %s (for details: %s history %s)"
+                        .formatted(undoing ? "redo" : "undo", RunOptions.program(), run);
     }
 
     private static String words(Outcome outcome) {

@@ -59,7 +59,7 @@ public final class CheckSelection {
     public List<Check<?>> checks() {
         for (String glob : ids) {
             if (Catalogue.ALL.stream().noneMatch(check -> matches(glob, check))) {
-                throw new UsageError("unknown check '%s'%s; run 'holdfast checks' to list all checks"
+                throw new UsageError("unknown check '%s' (see 'holdfast checks')%s"
                         .formatted(
                                 glob,
                                 Problems.hint(
@@ -94,8 +94,8 @@ public final class CheckSelection {
             if (Catalogue.ALL.stream().anyMatch(check -> check.id().equals(tag))) {
                 throw new UsageError("'%s' is a check ID, not a tag; use --checks %s".formatted(tag, tag));
             }
-            throw new UsageError("unknown tag '%s'%s; valid tags: %s"
-                    .formatted(tag, Problems.hint(tag, known), String.join(", ", known)));
+            throw new UsageError("unknown tag '%s' (valid tags: %s)%s"
+                    .formatted(tag, String.join(", ", known), Problems.hint(tag, known)));
         }
     }
 

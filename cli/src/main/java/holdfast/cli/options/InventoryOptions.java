@@ -34,7 +34,7 @@ public final class InventoryOptions {
             names = {"-i", "--inventory"},
             paramLabel = "SOURCE",
             description =
-                    "Inventory file, directory or script, or a comma-separated host list: pve1,pve2, (repeatable)")
+                    "Inventory file, directory or script, or a comma-separated host list such as 'pve1,pve2' or 'pve1,' (repeatable)")
     public List<String> sources = new ArrayList<>();
 
     @Option(

@@ -132,7 +132,7 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
         try {
             return scan(screen, notices, notifier);
         } catch (UsageError | ProblemsException e) {
-            // Notify about the failure, so that no notification is not mistaken for a clean scan.
+            // Notify about the failure; otherwise it would look like a scan with nothing to report.
             notifier.failed(
                     store, series(), e instanceof UsageError usage ? usage.why() : String.valueOf(e.getMessage()));
             throw e;

@@ -33,7 +33,7 @@ public enum Key {
         FILE("a path", false),
         FORKS("1 to " + MOST_FORKS, false),
         STORE("a file, jdbc:postgresql://… or none", false),
-        WAYS("WAY=TO, such as mail=ops@example.com, or a list of them", true),
+        WAYS("a channel such as mail=ops@example.com, or a list of channels", true),
         TEXT("a string", false),
         TEXTS("a string or a list of strings", true);
 
