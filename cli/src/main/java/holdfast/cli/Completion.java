@@ -216,7 +216,6 @@ record Completion(String kind, Map<String, String> words) {
                         ? files(before + upTo(begun, '='), after(begun, '='))
                         : starting(named(ReportFormat.labels(), "="), before, begun);
             case "VARS" -> begun.startsWith("@") ? files(before + "@", begun.substring(1)) : NOTHING;
-
             case "TOPIC" -> listed(named(Topic.labels(), ""), before, begun);
             case "ID" -> listed(checks(), before, begun);
             case "TAG" -> listed(tags(), before, begun);
