@@ -7,13 +7,13 @@ import static holdfast.check.Verdict.unknown;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.text.Clean;
 import holdfast.text.Recipient;
-import holdfast.text.VolatileText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A young copy of the cluster's database and of the node's own files lies somewhere else, and opens. */
 @CheckInfo(
@@ -55,6 +56,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
     public Verdict judge(Facts facts, Policy policy) {
         if (facts.source().script().filter(Script.Installed::withdrawn).isPresent()) {
             return fail("the backups are made by a withdrawn script and may lack recent changes")
+                    .comparedOn("withdrawn-script")
                     .expected("a backup made by the current script")
                     .actual("the withdrawn script")
                     .remedy(Remedy.refused(
@@ -62,6 +64,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
         }
         if (!facts.source().database().deleted().isEmpty()) {
             return fail("no backup is current while pmxcfs writes to a deleted write-ahead log")
+                    .comparedOn("deleted-wal")
                     .expected("a backup of the current database")
                     .actual("config.db-wal is deleted")
                     .remedy(new Remedy.Refused(
@@ -76,28 +79,40 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
         String where = Clean.line(last.to(), 200);
         if (!last.lost().isEmpty()) {
             return failed(
-                    "%s/%s %s".formatted(where, VolatileText.text(Clean.line(last.file(), 200)), last.lost()),
+                    FaultId.of("backup-lost", last.to(), last.lossKind()),
+                    "%s/%s %s".formatted(where, Clean.line(last.file(), 200), last.lost()),
                     "none",
                     facts,
                     policy);
         }
         if (age.compareTo(AHEAD.negated()) < 0) {
             return failed(
+                    FaultId.of("future-date"),
                     "the last copy is dated in the future: this node's clock was wrong",
                     "a copy from a time to come",
                     facts,
                     policy);
         }
-        String old = VolatileText.of("%d hours", age.toHours());
+        String old = "%d hours".formatted(age.toHours());
         if (age.toHours() >= policy.backup().maxHours()) {
             return failed(
-                    "the last copy is %s old".formatted(old), "a copy that is %s old".formatted(old), facts, policy);
+                    FaultId.of("too-old"),
+                    "the last copy is %s old".formatted(old),
+                    "a copy that is %s old".formatted(old),
+                    facts,
+                    policy);
         }
         if (!copies.trouble().isEmpty()) {
-            return failed("the last successful backup is %s old".formatted(old), "a failed run", facts, policy);
+            return failed(
+                    FaultId.of("run-failed"),
+                    "the last successful backup is %s old".formatted(old),
+                    "a failed run",
+                    facts,
+                    policy);
         }
         if (copies.isScriptUntested()) {
             return failed(
+                    FaultId.of("script-untested"),
                     "the backup script has not run since it was changed",
                     "a backup made by an earlier script",
                     facts,
@@ -108,10 +123,22 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
         }
         Optional<String> other = otherwise(last, policy.backup());
         if (other.isPresent()) {
-            return failed(other.get(), where, facts, policy);
+            return failed(
+                    FaultId.of(
+                            "settings-differ",
+                            last.to(),
+                            last.recipients(),
+                            last.keep(),
+                            policy.backup().to().map(to -> to.text()).orElse(""),
+                            policy.backup().keep()),
+                    other.get(),
+                    where,
+                    facts,
+                    policy);
         }
         if (!copies.isTimed()) {
             return failed(
+                    FaultId.of("timer-disabled"),
                     "no timer makes another copy: holdfast-backup.timer is off",
                     "one copy, and no more",
                     facts,
@@ -123,7 +150,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
     private static Verdict withoutCopy(Facts facts, Policy policy) {
         Copies copies = facts.copies();
         if (!copies.trouble().isEmpty()) {
-            return failed("no copy was made yet", "none", facts, policy);
+            return failed(FaultId.of("never-succeeded"), "no copy was made yet", "none", facts, policy);
         }
         for (Copies.Job job : copies.others()) {
             // Who names a place wants copies there, whatever else there is.
@@ -134,6 +161,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
             }
         }
         return failed(
+                FaultId.of("no-backup"),
                 copies.others().stream()
                         .filter(Copies.Job::isWithoutCluster)
                         .map(job ->
@@ -169,12 +197,12 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                         .formatted(Clean.line(last.keep(), 20), wanted.keep()));
     }
 
-    private static Verdict.Fail failed(String because, String actual, Facts facts, Policy policy) {
+    private static Verdict.Fail failed(FaultId id, String because, String actual, Facts facts, Policy policy) {
         List<String> evidence = new ArrayList<>();
         facts.copies()
                 .last()
-                .ifPresent(last -> evidence.add(VolatileText.text(
-                        "last copy: %s/%s".formatted(Clean.line(last.to(), 200), Clean.line(last.file(), 200)))));
+                .ifPresent(last -> evidence.add(
+                        "last copy: %s/%s".formatted(Clean.line(last.to(), 200), Clean.line(last.file(), 200))));
         facts.copies()
                 .others()
                 .forEach(job -> evidence.add("%s runs %s%s"
@@ -183,7 +211,18 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                                 Clean.line(job.program(), 40),
                                 job.isWithoutCluster() ? ", without /etc/pve" : "")));
         String trouble = Clean.line(facts.copies().trouble(), 400);
-        return fail("%s%s", because, trouble.isEmpty() ? "" : "; the last run failed: " + VolatileText.text(trouble))
+        return FaultId.addTo(
+                        fail("%s%s", because, trouble.isEmpty() ? "" : "; the last run failed: " + trouble),
+                        Stream.of(
+                                id,
+                                FaultId.of("max-hours", policy.backup().maxHours()),
+                                FaultId.of("last-run-failed", !trouble.isEmpty()),
+                                FaultId.of(
+                                        "other-jobs",
+                                        facts.copies().others().stream()
+                                                .map(job -> FaultId.of(
+                                                        "job", job.file(), job.program(), job.isWithoutCluster()))
+                                                .toList())))
                 .expected("a copy on another disk or machine, at most %d hours old"
                         .formatted(policy.backup().maxHours()))
                 .actual(actual)

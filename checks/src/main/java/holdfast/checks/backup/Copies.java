@@ -38,7 +38,14 @@ record Copies(Optional<Copy> last, String trouble, boolean isTimed, boolean isSc
      * @param recipients whose keys open it; empty where it is not encrypted
      */
     record Copy(
-            Instant made, String to, String file, String lost, boolean isSilent, String keep, Set<String> recipients) {
+            Instant made,
+            String to,
+            String file,
+            String lost,
+            String lossKind,
+            boolean isSilent,
+            String keep,
+            Set<String> recipients) {
         Copy {
             recipients = Set.copyOf(recipients);
         }
@@ -118,6 +125,7 @@ record Copies(Optional<Copy> last, String trouble, boolean isTimed, boolean isSc
                                 : found.equals("gone")
                                         ? "is not there any more"
                                         : "has %s bytes there, and had %s".formatted(found, size),
+                found.matches("away|gone") ? found : "size",
                 found.equals(SILENT),
                 value(values, "keep"),
                 Stream.of(value(values, "recipients").split(" "))

@@ -32,7 +32,7 @@ record Coverage(
         Optional<Instant> away,
         Optional<Instant> near,
         Optional<String> doubt,
-        List<String> defects,
+        List<StoredBackups.Defect> defects,
         List<ExcludedDisk> excluded) {
 
     boolean lacksDisks() {
@@ -49,7 +49,7 @@ record Coverage(
         // Only the member that hosts a server may be able to recognize it, so its report applies to all.
         Map<String, Set<String>> hosts = new HashMap<>();
         Map<Integer, List<Found>> backups = new HashMap<>();
-        Map<Integer, Set<String>> defects = new HashMap<>();
+        Map<Integer, Set<StoredBackups.Defect>> defects = new HashMap<>();
         Map<String, Facts> members = new HashMap<>();
         for (Facts facts : read) {
             members.put(facts.node(), facts);
@@ -68,8 +68,10 @@ record Coverage(
             }
             facts.stored()
                     .defects()
-                    .forEach(defect -> defects.computeIfAbsent(defect.guest(), key -> new TreeSet<>())
-                            .add("a backup on %s %s".formatted(defect.storage(), defect.reason())));
+                    .forEach(defect -> defects.computeIfAbsent(
+                                    defect.guest(),
+                                    key -> new TreeSet<>(Comparator.comparing(StoredBackups.Defect::text)))
+                            .add(defect));
         }
         List<Coverage> all = new ArrayList<>();
         for (Guest guest : guests) {

@@ -7,6 +7,7 @@ import static holdfast.check.Verdict.unknown;
 
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -66,7 +67,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
     }
 
     /** One thing that is wrong with a storage. */
-    private record Fault(Severity severity, String words, String storage, List<String> steps) {}
+    private record Fault(FaultId id, Severity severity, String words, String storage, List<String> steps) {}
 
     @Override
     public Verdict judge(List<Member<StoredBackups>> members, Policy policy) {
@@ -158,6 +159,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
         String name = storage.name();
         if (!storage.type().equals("pbs")) {
             return Optional.of(new Fault(
+                    FaultId.of("unencrypted-type", name, storage.type()),
                     Severity.MEDIUM,
                     "the backups on %s (%s) can be read by whoever has them: only a Proxmox Backup Server gets encrypted ones"
                             .formatted(name, storage.type()),
@@ -166,6 +168,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
         }
         if (!storage.encrypts() && hasEncrypted) {
             return Optional.of(new Fault(
+                    FaultId.of("key-missing", name),
                     Severity.MEDIUM,
                     "%s holds encrypted backups, but has no key: they cannot be restored here, and new ones are not encrypted"
                             .formatted(name),
@@ -176,6 +179,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
         }
         if (!storage.encrypts()) {
             return Optional.of(new Fault(
+                    FaultId.of("unencrypted", name),
                     Severity.MEDIUM,
                     "the backups on %s are not encrypted".formatted(name),
                     name,
@@ -187,6 +191,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
         }
         if (!storage.masterKey() && !isKept(storage.key(), policy.backup().keptKeys())) {
             return Optional.of(new Fault(
+                    FaultId.of("no-key-copy", name),
                     Severity.MEDIUM,
                     "the key of the backups on %s is in the cluster, and nobody says that it is anywhere else"
                             .formatted(name),
@@ -205,6 +210,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
         }
         return hasPlain
                 ? Optional.of(new Fault(
+                        FaultId.of("unencrypted-backups", name),
                         Severity.LOW,
                         "%s has guests whose newest backup is not encrypted, though there is a key".formatted(name),
                         name,
@@ -232,7 +238,12 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
     private static Verdict failed(List<Fault> faults) {
         Severity worst =
                 faults.stream().map(Fault::severity).max(Severity::compareTo).orElseThrow();
-        return fail("%s", String.join("; ", faults.stream().map(Fault::words).toList()))
+        return FaultId.addTo(
+                        fail(
+                                "%s",
+                                String.join(
+                                        "; ", faults.stream().map(Fault::words).toList())),
+                        faults.stream().map(Fault::id))
                 .severity(worst)
                 .expected("encrypted backups, and their key outside of the cluster, too")
                 .actual(String.join("; ", faults.stream().map(Fault::words).toList()))

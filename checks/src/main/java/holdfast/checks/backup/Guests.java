@@ -7,6 +7,7 @@ import static holdfast.check.Verdict.unknown;
 
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -18,7 +19,6 @@ import holdfast.proxmox.Guest;
 import holdfast.proxmox.Membership;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
-import holdfast.text.VolatileText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** For every guest, a storage on another machine lists a recent backup, and no disk is left out by accident. */
 @CheckInfo(
@@ -212,7 +213,12 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                         .getFirst()
                         .guest()
                         .id()));
-        return fail("%s", String.join("; ", messages))
+        return FaultId.addTo(
+                        fail("%s", String.join("; ", messages)),
+                        Stream.concat(
+                                without.stream().map(Guests::missingId),
+                                partial.stream().flatMap(Guests::excludedIds)))
+                .comparedOn("max-days", days)
                 .expected("a backup of each guest on another machine, at most %d days old".formatted(days))
                 .actual(without.isEmpty() ? "incomplete for " + names(partial) : "none for " + names(without))
                 .evidence(evidence)
@@ -229,14 +235,33 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                                 .or(() -> one.near()
                                         .map(time -> "only on its own machine, " + days(time, now) + " days old"))
                                 .orElse("none"),
-                        one.defects().stream().map(defect -> "; " + defect).collect(Collectors.joining()));
+                        one.defects().stream()
+                                .map(defect -> "; " + defect.text())
+                                .collect(Collectors.joining()));
     }
 
-    private static String days(Instant time, Instant now) {
-        return VolatileText.of(Math.max(0, Duration.between(time, now).toDays()));
+    private static long days(Instant time, Instant now) {
+        return Math.max(0, Duration.between(time, now).toDays());
     }
 
     private static String names(List<Coverage> guests) {
         return Plural.list(guests.stream().map(one -> one.guest().serviceId()).toList(), NAMED);
+    }
+
+    private static Stream<FaultId> excludedIds(Coverage one) {
+        return one.excluded().stream()
+                .filter(disk -> !disk.isAccepted())
+                .map(disk -> FaultId.of(
+                        "excluded-disk", one.guest().serviceId(), one.guest().node(), disk.disk(), disk.kind()));
+    }
+
+    private static FaultId missingId(Coverage one) {
+        return FaultId.of(
+                one.away().isPresent() ? "too-old" : one.near().isPresent() ? "local-only" : "no-backup",
+                one.guest().serviceId(),
+                one.guest().node(),
+                one.defects().stream()
+                        .map(defect -> FaultId.of(defect.kind(), defect.storage()))
+                        .toList());
     }
 }

@@ -77,6 +77,7 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
             return fail(
                             "pmxcfs writes to deleted files (%s): a crash loses recent changes to /etc/pve, and backups lack them",
                             String.join(", ", open.deleted()))
+                    .comparedOn("deleted-file", open.deleted())
                     .expected("config.db-wal on disk")
                     .actual("deleted")
                     .remedy(new Remedy.Refused(

@@ -89,6 +89,7 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
             return pass("%s is not the withdrawn version", DailyCopy.SCRIPT);
         }
         return fail("%s %s", DailyCopy.SCRIPT, BACKUP_SCRIPT.harm())
+                .comparedOn("withdrawn-script")
                 .expected("a script that opens only a copy of config.db")
                 .actual("the withdrawn version")
                 .remedy(installed

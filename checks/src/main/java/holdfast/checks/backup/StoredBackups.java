@@ -57,7 +57,15 @@ record StoredBackups(
 
     record Backup(String storage, int guest, Instant time, boolean encrypted) {}
 
-    record Defect(String storage, int guest, String reason) {}
+    record Defect(String storage, int guest, String kind) {
+        String reason() {
+            return DEFECTS.getOrDefault(kind, "");
+        }
+
+        String text() {
+            return "a backup on %s %s".formatted(storage, reason());
+        }
+    }
 
     /**
      * @param kind {@code system} for {@code backup=0} on a VM's boot disk or on all its disks, {@code data} for {@code backup=0} on
@@ -118,7 +126,7 @@ record StoredBackups(
                         .map(row -> new Backup(row[1], Integer.parseInt(row[2]), second(row[3]), row[4].equals("1")))
                         .toList(),
                 rows.apply("defect")
-                        .map(row -> new Defect(row[1], Integer.parseInt(row[2]), DEFECTS.getOrDefault(row[3], "")))
+                        .map(row -> new Defect(row[1], Integer.parseInt(row[2]), row[3]))
                         .toList(),
                 rows.apply("excluded")
                         .map(row -> new ExcludedDisk(Integer.parseInt(row[1]), row[2], row[3]))

@@ -6,6 +6,7 @@ import static holdfast.check.Verdict.pass;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
@@ -13,13 +14,13 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Certificates.Certificate;
-import holdfast.text.VolatileText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Every certificate that the node uses can be read and stays valid for longer than the policy's limits. */
 @CheckInfo(
@@ -102,7 +103,7 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                 held.stream().filter(one -> !one.trouble().isEmpty()).toList();
         if (!broken.isEmpty()) {
             Held first = broken.get(0);
-            return fail("%s cannot be used: %s", first.file(), first.trouble())
+            return FaultId.addTo(fail("%s cannot be used: %s", first.file(), first.trouble()), ids(held, now, policy))
                     .expected("a certificate in " + first.file())
                     .actual(first.trouble())
                     .evidence(evidence)
@@ -116,30 +117,34 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                 .orElseThrow();
         String expected = "more than %d days left (fewer than %d: a warning)".formatted(failDays, warnDays);
         if (soonest.expired(now)) {
-            return fail(
-                            "%s expired %s days ago, on %s",
-                            soonest.file(), VolatileText.of(-soonest.daysLeft() - 1), day(soonest.notAfter()))
+            return FaultId.addTo(
+                            fail(
+                                    "%s expired %s days ago, on %s",
+                                    soonest.file(), -soonest.daysLeft() - 1, day(soonest.notAfter())),
+                            ids(held, now, policy))
                     .expected(expected)
                     .actual("expired")
                     .evidence(evidence)
                     .remedy(remedy(held, facts, policy));
         }
         if (soonest.fails(now, days)) {
-            Verdict.Fail fail = fail(
-                            "%s expires in %s days, on %s%s",
-                            soonest.file(),
-                            VolatileText.of(soonest.daysLeft()),
-                            day(soonest.notAfter()),
-                            soonest.renewed()
-                                    .map(", and pveupdate, which renews it below %d, has not"::formatted)
-                                    .orElse(""))
+            Verdict.Fail fail = FaultId.addTo(
+                            fail(
+                                    "%s expires in %s days, on %s%s",
+                                    soonest.file(),
+                                    soonest.daysLeft(),
+                                    day(soonest.notAfter()),
+                                    soonest.renewed()
+                                            .map(", and pveupdate, which renews it below %d, has not"::formatted)
+                                            .orElse("")),
+                            ids(held, now, policy))
                     .expected(expected)
-                    .actual("%s days left".formatted(VolatileText.of(soonest.daysLeft())))
+                    .actual("%s days left".formatted(soonest.daysLeft()))
                     .evidence(evidence)
                     .remedy(remedy(held, facts, policy));
             return soonest.daysLeft() < failDays ? fail : fail.severity(Severity.LOW);
         }
-        return pass("the first to expire is %s, in %s days", soonest.file(), VolatileText.of(soonest.daysLeft()));
+        return pass("the first to expire is %s, in %s days", soonest.file(), soonest.daysLeft());
     }
 
     /** Proxmox renews what its own CA has signed, and not what somebody put there. */
@@ -164,12 +169,24 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
 
     private static String words(Held one) {
         return one.trouble().isEmpty()
-                ? "%s: until %s, %s days left"
-                        .formatted(one.file(), day(one.notAfter()), VolatileText.of(one.daysLeft()))
+                ? "%s: until %s, %s days left".formatted(one.file(), day(one.notAfter()), one.daysLeft())
                 : "%s: %s".formatted(one.file(), one.trouble());
     }
 
     private static String day(Instant instant) {
         return instant.toString().substring(0, 10);
+    }
+
+    private static Stream<FaultId> ids(List<Held> held, Instant now, Policy policy) {
+        int failDays = policy.certificates().failDays();
+        int warnDays = policy.certificates().warnDays();
+        return Stream.concat(
+                Stream.of(FaultId.of("limit-days", failDays, warnDays)),
+                held.stream()
+                        .filter(one -> one.fails(now, Math.max(failDays, warnDays)))
+                        .map(one -> FaultId.of(
+                                !one.trouble().isEmpty() ? "unusable" : one.expired(now) ? "expired" : "expires-soon",
+                                one.file(),
+                                one.notAfter())));
     }
 }

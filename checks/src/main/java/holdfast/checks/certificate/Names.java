@@ -94,6 +94,8 @@ public final class Names implements Check.OfNode<Names.Facts> {
             case Reading.Known<NodeNames>(var names)
             when !facts.own() && served.names().isEmpty() ->
                 fail("port %d serves a certificate that is for no name, and the node is %s", port, called(names))
+                        .comparedOn("no-names", port)
+                        .comparedOn("certificate", served.fingerprint())
                         .severity(Severity.LOW)
                         .expected("a certificate for " + called(names))
                         .actual(one(served))
@@ -119,6 +121,10 @@ public final class Names implements Check.OfNode<Names.Facts> {
                         ? "port %d serves a certificate, and %s".formatted(port, chain)
                         : names + "; " + chain;
         Verdict.Fail fail = fail("%s", because)
+                .comparedOn("port", port)
+                .comparedOn("missing-name", missing)
+                .comparedOn("issuer-missing", alone)
+                .comparedOn("certificate", served.fingerprint())
                 .expected(
                         missing.isEmpty()
                                 ? "a chain of certificates up to one that clients trust"

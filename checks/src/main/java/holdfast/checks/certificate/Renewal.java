@@ -9,6 +9,7 @@ import holdfast.change.Remedy;
 import holdfast.change.ServiceUnit;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
@@ -19,7 +20,6 @@ import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Certificates.Certificate;
 import holdfast.text.Clean;
 import holdfast.text.Shell;
-import holdfast.text.VolatileText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -59,6 +59,8 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
         ServiceUnit timer = orders.timer();
         if (timer.load().equals("not-found")) {
             return fail("there is no pve-daily-update.timer, which renews certificates")
+                    .comparedOn("timer-missing")
+                    .comparedOn("issuer", issuer(facts))
                     .expected("a timer that runs pveupdate once a day")
                     .actual("no timer")
                     .evidence(evidence(facts, orders))
@@ -74,6 +76,8 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                             current(facts)
                                     .map(one -> ", which has %s days left".formatted(days(one, facts)))
                                     .orElse(""))
+                    .comparedOn("timer-state", timer.active(), timer.unitFile())
+                    .comparedOn("issuer", issuer(facts))
                     .expected("active and enabled")
                     .actual(timer.active() + " and " + timer.unitFile())
                     .evidence(evidence(facts, orders))
@@ -81,6 +85,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
         }
         if (facts.certificates().custom().isEmpty()) {
             return fail("the node is to have a certificate from an ACME service, and never got one")
+                    .comparedOn("never-ordered")
                     .severity(Severity.LOW)
                     .expected("a certificate in pveproxy-ssl.pem, which is renewed then")
                     .actual("no certificate: Proxmox VE renews what is there, and orders no first one")
@@ -101,6 +106,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
             case Reading.Known<Certificate>(var certificate)
             when !orders.missing().isEmpty() ->
                 notStarted(
+                        FaultId.of("acme-config-missing", orders.missing()),
                         "the ACME %s does not exist, so no renewal can start"
                                 .formatted(Clean.line(orders.missing().getFirst(), 100)),
                         facts,
@@ -108,6 +114,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
             case Reading.Known<Certificate>(var certificate)
             when isOverdue(certificate, orders, facts.now()) ->
                 notStarted(
+                        FaultId.of("renewal-overdue"),
                         "the certificate has %s days left, and has not been renewed"
                                 .formatted(days(certificate, facts)),
                         facts,
@@ -138,8 +145,10 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                         .isEmpty();
     }
 
-    private static Verdict notStarted(String problem, Facts facts, AcmeOrders orders) {
+    private static Verdict notStarted(FaultId id, String problem, Facts facts, AcmeOrders orders) {
         return fail("%s", problem)
+                .comparedOn(id.key(), id.value())
+                .comparedOn("issuer", issuer(facts))
                 .expected("a renewal when %d days are left".formatted(Reissue.ACME_DAYS))
                 .actual("no renewal")
                 .evidence(evidence(facts, orders))
@@ -156,7 +165,9 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
     private static Verdict failed(Facts facts, Certificate certificate, AcmeOrders orders, AcmeOrders.Order order) {
         Verdict.Fail fail = fail(
                         "the certificate has %s days left, and the last order of a new one failed: %s",
-                        days(certificate, facts), VolatileText.text(order.ended()))
+                        days(certificate, facts), order.ended())
+                .comparedOn("order-failed")
+                .comparedOn("issuer", certificate.issuer())
                 .expected("an order that ends with OK")
                 .actual("an error")
                 .evidence(evidence(facts, orders))
@@ -176,8 +187,8 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 : Optional.empty();
     }
 
-    private static String days(Certificate certificate, Facts facts) {
-        return VolatileText.of(certificate.daysLeft(facts.now()));
+    private static long days(Certificate certificate, Facts facts) {
+        return certificate.daysLeft(facts.now());
     }
 
     private static List<String> evidence(Facts facts, AcmeOrders orders) {
@@ -186,15 +197,17 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 .formatted(
                         orders.timer().active(),
                         orders.timer().unitFile(),
-                        VolatileText.text(orders.next().isEmpty() ? "none" : orders.next())));
+                        orders.next().isEmpty() ? "none" : orders.next()));
         orders.last()
-                .ifPresent(order -> lines.add(VolatileText.text("last order: %s, %s"
-                        .formatted(order.started(), order.ended().isEmpty() ? "still running" : order.ended()))));
+                .ifPresent(order -> lines.add("last order: %s, %s"
+                        .formatted(order.started(), order.ended().isEmpty() ? "still running" : order.ended())));
         current(facts)
                 .ifPresent(certificate -> lines.add("pveproxy-ssl.pem: from %s, until %s"
-                        .formatted(
-                                certificate.issuer(),
-                                VolatileText.text(certificate.notAfter().toString()))));
+                        .formatted(certificate.issuer(), certificate.notAfter().toString())));
         return lines;
+    }
+
+    private static String issuer(Facts facts) {
+        return current(facts).map(Certificate::issuer).orElse("");
     }
 }

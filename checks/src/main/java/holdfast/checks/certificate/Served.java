@@ -48,6 +48,8 @@ public final class Served implements Check.OfNode<Served.Facts> {
         return switch (facts.files().served()) {
             case Reading.Unknown<Certificate>(var why) ->
                 fail("port %d serves a certificate that is not in %s: %s", port, file, why)
+                        .comparedOn("file-unusable", file)
+                        .comparedOn("served", port, served.fingerprint())
                         .expected("the certificate of " + file)
                         .actual(served.subject())
                         .evidence(List.of("served: " + words(served)))
@@ -61,6 +63,9 @@ public final class Served implements Check.OfNode<Served.Facts> {
                 fail(
                                 "port %d serves the certificate of %s, which holds it instead of pveproxy",
                                 port, facts.endpoint().foreign().get())
+                        .comparedOn("other-program", facts.endpoint().foreign().get())
+                        .comparedOn("served", port, served.fingerprint())
+                        .comparedOn("on-disk", file, disk.fingerprint())
                         .expected(disk.fingerprint())
                         .actual(served.fingerprint())
                         .evidence(List.of("served: " + words(served), file + ": " + words(disk)))
@@ -70,6 +75,9 @@ public final class Served implements Check.OfNode<Served.Facts> {
             case Reading.Known<Certificate>(var disk)
             when !disk.fingerprint().equals(served.fingerprint()) ->
                 fail("port %d serves an older certificate than %s: pveproxy was not reloaded", port, file)
+                        .comparedOn("not-reloaded")
+                        .comparedOn("served", port, served.fingerprint())
+                        .comparedOn("on-disk", file, disk.fingerprint())
                         .expected(disk.fingerprint())
                         .actual(served.fingerprint())
                         .evidence(List.of("served: " + words(served), file + ": " + words(disk)))
@@ -77,6 +85,8 @@ public final class Served implements Check.OfNode<Served.Facts> {
             case Reading.Known<Certificate>(var disk)
             when policy.certificates().requireTrusted() && isOwn(facts.files(), served) ->
                 fail("port %d serves a certificate that only the cluster's own CA vouches for", port)
+                        .comparedOn("untrusted-issuer", disk.issuer())
+                        .comparedOn("served", port, served.fingerprint())
                         .expected("a certificate from a CA that browsers and API clients know")
                         .actual("issuer " + disk.issuer())
                         .evidence(List.of("served: " + words(served)))

@@ -7,6 +7,7 @@ import static holdfast.check.Verdict.unknown;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -19,10 +20,12 @@ import holdfast.proxmox.CorosyncConf;
 import holdfast.quorum.ClusterState;
 import holdfast.quorum.MemberState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Every member's corosync runs with the configuration that it would start with, and that is the cluster's. */
 @CheckInfo(
@@ -52,7 +55,7 @@ public final class Config implements Check.OfCluster<MemberState> {
         ClusterState cluster = Views.of(members);
         List<String> divergences = cluster.divergences(Set.of());
         if (!divergences.isEmpty()) {
-            return fail("%s", String.join("; ", divergences))
+            return FaultId.addTo(fail("%s", String.join("; ", divergences)), ids(cluster))
                     .expected("one version and one text, in use and in both files of every member")
                     .actual("%d differences".formatted(divergences.size()))
                     .evidence(evidence(cluster))
@@ -111,5 +114,36 @@ public final class Config implements Check.OfCluster<MemberState> {
             case Reading.Known<Optional<ClusterState.Copy>>(var copy) ->
                 copy.map(there -> Long.toString(there.conf().configVersion())).orElse("no file");
         };
+    }
+
+    /** Each member's versions, and which of the configurations are equal. */
+    private static Stream<FaultId> ids(ClusterState cluster) {
+        Map<String, List<String>> sameText = new HashMap<>();
+        List<FaultId> ids = new ArrayList<>();
+        for (ClusterState.ConfigView view : cluster.configs()) {
+            Map.of("local", view.local(), "shared", view.shared()).forEach((place, file) -> {
+                if (file instanceof Reading.Known<Optional<ClusterState.Copy>>(var copy)) {
+                    ids.add(FaultId.of(
+                            place + "-version",
+                            view.node(),
+                            copy.stream()
+                                    .map(there -> there.conf().configVersion())
+                                    .toList()));
+                    copy.ifPresent(
+                            there -> sameText.computeIfAbsent(there.text().strip(), text -> new ArrayList<>())
+                                    .add(view.node() + "/" + place));
+                }
+            });
+            if (view.running() instanceof Reading.Known<CorosyncConf>(var running)) {
+                ids.add(FaultId.of(
+                        "running-version",
+                        view.node(),
+                        running.configVersion(),
+                        view.local() instanceof Reading.Known<Optional<ClusterState.Copy>>(var local)
+                                && local.filter(copy -> copy.conf().equals(running))
+                                        .isPresent()));
+            }
+        }
+        return Stream.concat(ids.stream(), sameText.values().stream().map(files -> FaultId.of("same-text", files)));
     }
 }

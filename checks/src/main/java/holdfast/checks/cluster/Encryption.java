@@ -7,6 +7,7 @@ import static holdfast.check.Verdict.unknown;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -44,6 +45,7 @@ public final class Encryption implements Check.OfCluster<MemberState> {
         List<String> evidence = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         List<String> found = new ArrayList<>();
+        List<FaultId> ids = new ArrayList<>();
         boolean onlyWritten = false;
         for (ClusterState.MemberView view : cluster.asked()) {
             if (view.state() instanceof Reading.Unknown<MemberState>(var why)) {
@@ -61,6 +63,13 @@ public final class Encryption implements Check.OfCluster<MemberState> {
                                     .isPresent();
                     if (!running.protection().encrypted()) {
                         open.add(view.node());
+                        ids.add(FaultId.of(
+                                "unencrypted",
+                                view.node(),
+                                running.protection().transport(),
+                                running.protection().cipher(),
+                                running.protection().hash(),
+                                written));
                         onlyWritten |= written;
                     }
                     evidence.add("%s: runs with %s; /etc/corosync/corosync.conf says %s"
@@ -69,10 +78,12 @@ public final class Encryption implements Check.OfCluster<MemberState> {
             }
         }
         if (!open.isEmpty()) {
-            return fail(
-                            "corosync on %s does not encrypt what it sends to the other members%s",
-                            String.join(", ", open),
-                            onlyWritten ? ", although corosync.conf says so: it was not loaded" : "")
+            return FaultId.addTo(
+                            fail(
+                                    "corosync on %s does not encrypt what it sends to the other members%s",
+                                    String.join(", ", open),
+                                    onlyWritten ? ", although corosync.conf says so: it was not loaded" : ""),
+                            ids.stream())
                     .expected("transport knet with a cipher and a hash: secauth: on")
                     .actual(String.join("; ", found.stream().distinct().toList()))
                     .evidence(evidence)

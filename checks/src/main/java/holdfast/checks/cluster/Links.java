@@ -7,6 +7,7 @@ import static holdfast.check.Verdict.unknown;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Every link between members that are there works, and each member has as many of them as the policy wants. */
 @CheckInfo(
@@ -88,17 +90,26 @@ public final class Links implements Check.OfCluster<MemberState> {
             return Optional.empty();
         }
         boolean one = alone.size() == 1;
-        return Optional.of(
-                fail("%s %s none of the other members by any link", Views.names(alone), one ? "reaches" : "reach")
-                        .expected("every link up between all members that are there")
-                        .actual("all links down on " + Views.names(alone))
-                        .evidence(evidence(cluster, views))
-                        .remedy(Remedy.refused(
-                                "a network cannot be mended from a member, and restarting corosync may fence a node",
-                                "on %s, beside a ping to the other members' addresses: corosync-cfgtool -s; ip -s link"
-                                        .formatted(Views.names(alone)),
-                                "look at cables, switch ports, VLANs, MTU and firewalls there; its guests may still be running",
-                                "corosync takes the links up again by itself; scan again")));
+        return Optional.of(FaultId.addTo(
+                        fail(
+                                "%s %s none of the other members by any link",
+                                Views.names(alone), one ? "reaches" : "reach"),
+                        ids(
+                                cluster,
+                                views,
+                                "isolated",
+                                alone.stream()
+                                        .map(ClusterState.RespondingMember::node)
+                                        .toList()))
+                .expected("every link up between all members that are there")
+                .actual("all links down on " + Views.names(alone))
+                .evidence(evidence(cluster, views))
+                .remedy(Remedy.refused(
+                        "a network cannot be mended from a member, and restarting corosync may fence a node",
+                        "on %s, beside a ping to the other members' addresses: corosync-cfgtool -s; ip -s link"
+                                .formatted(Views.names(alone)),
+                        "look at cables, switch ports, VLANs, MTU and firewalls there; its guests may still be running",
+                        "corosync takes the links up again by itself; scan again")));
     }
 
     private static Optional<Verdict> down(ClusterState cluster, List<View> views) {
@@ -111,15 +122,16 @@ public final class Links implements Check.OfCluster<MemberState> {
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(", "));
-        return Optional.of(fail("down, though both members are there: %s", ways)
-                .expected("every link up between all members that are there")
-                .actual("down: " + ways)
-                .evidence(evidence(cluster, views))
-                .remedy(Remedy.refused(
-                        "a network cannot be mended from a member, and restarting corosync may fence a node",
-                        "on these members, beside a ping to the address of that link: corosync-cfgtool -s; ip -s link",
-                        "look at cables, switch ports, VLANs, MTU and firewalls of that network",
-                        "corosync takes the link up again by itself; scan again")));
+        return Optional.of(
+                FaultId.addTo(fail("down, though both members are there: %s", ways), ids(cluster, views, "link-down"))
+                        .expected("every link up between all members that are there")
+                        .actual("down: " + ways)
+                        .evidence(evidence(cluster, views))
+                        .remedy(Remedy.refused(
+                                "a network cannot be mended from a member, and restarting corosync may fence a node",
+                                "on these members, beside a ping to the address of that link: corosync-cfgtool -s; ip -s link",
+                                "look at cables, switch ports, VLANs, MTU and firewalls of that network",
+                                "corosync takes the link up again by itself; scan again")));
     }
 
     private static Optional<Verdict> few(ClusterState cluster, List<View> views, int wanted) {
@@ -133,7 +145,9 @@ public final class Links implements Check.OfCluster<MemberState> {
         return few.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        fail("the policy wants %s: %s", links(wanted), String.join(", ", few))
+                        FaultId.addTo(
+                                        fail("the policy wants %s: %s", links(wanted), String.join(", ", few)),
+                                        ids(cluster, views, "too-few-links", wanted))
                                 .expected(links(wanted) + " on each member")
                                 .actual(String.join(", ", few))
                                 .evidence(evidence(cluster, views))
@@ -181,5 +195,23 @@ public final class Links implements Check.OfCluster<MemberState> {
             }
         }
         return lines;
+    }
+
+    /** The fault, and which members each link reaches. */
+    private static Stream<FaultId> ids(ClusterState cluster, List<View> views, String key, Object... parts) {
+        return Stream.concat(
+                Stream.of(
+                        FaultId.of(key, parts),
+                        FaultId.of("members", cluster.names().values())),
+                views.stream()
+                        .flatMap(view -> view.links().links().stream()
+                                .map(link -> FaultId.of(
+                                        "link",
+                                        view.responder().node(),
+                                        link.number(),
+                                        link.address(),
+                                        link.peers().keySet().stream()
+                                                .filter(link::reaches)
+                                                .toList()))));
     }
 }

@@ -6,6 +6,7 @@ import static holdfast.check.Verdict.pass;
 
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -65,11 +66,16 @@ public final class Margin implements Check.OfCluster<MemberState> {
         if (margin >= wanted && responder.count().quorate()) {
             return Optional.empty();
         }
-        return Optional.of((responder.count().quorate()
-                        ? fail(
-                                "quorate, but it may lose only %d votes, and the policy wants %d: %s",
-                                Math.max(0, margin), wanted, sum)
-                        : fail("there is no quorum, so nothing may go: %s", sum))
+        return Optional.of(FaultId.addTo(
+                        responder.count().quorate()
+                                ? fail(
+                                                "quorate, but it may lose only %d votes, and the policy wants %d: %s",
+                                                Math.max(0, margin), wanted, sum)
+                                        .comparedOn("margin-too-small", margin)
+                                : fail("there is no quorum, so nothing may go: %s", sum)
+                                        .comparedOn("no-quorum"),
+                        Views.ids(cluster))
+                .comparedOn("min-margin", wanted)
                 .expected("a margin of %d votes".formatted(wanted))
                 .actual("%d".formatted(margin))
                 .evidence(Views.evidence(cluster))
@@ -88,9 +94,18 @@ public final class Margin implements Check.OfCluster<MemberState> {
         }
         List<Pillar> pillars = votes.pillars();
         String names = pillars.stream().map(Pillar::label).collect(Collectors.joining(" or "));
-        return Optional.of(fail(
-                        "%s, but the loss of %s alone would cost quorum: %s",
-                        sum, names, pillars.get(0).because())
+        return Optional.of(FaultId.addTo(
+                        fail(
+                                "%s, but the loss of %s alone would cost quorum: %s",
+                                sum, names, pillars.get(0).because()),
+                        Views.ids(cluster))
+                .comparedOn(
+                        "critical-voter",
+                        pillars.stream()
+                                .map(pillar ->
+                                        (cluster.names().containsValue(pillar.name()) ? pillar.name() : "qdevice") + ":"
+                                                + pillar.votes())
+                                .toList())
                 .expected("quorum survives the loss of any single voter")
                 .actual("it does not survive the loss of " + names)
                 .evidence(Views.evidence(cluster))

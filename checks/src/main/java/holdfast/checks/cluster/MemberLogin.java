@@ -10,6 +10,7 @@ import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -48,6 +49,16 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
 
     /** A login that does not work, by the members' names in the cluster. */
     private record Refusal(String from, String to, String why) {
+        /** The kind of fault is taken from the error message of ssh. */
+        FaultId id() {
+            String key = why.contains("Permission denied")
+                    ? "login-denied"
+                    : why.contains("Host key verification failed")
+                            ? "host-key-rejected"
+                            : why.contains("Connection refused") ? "connection-refused" : "login-failed";
+            return FaultId.of(key, from, to);
+        }
+
         String words() {
             return "%s to %s: %s".formatted(Clean.line(from, 64), Clean.line(to, 64), Clean.line(why, 200));
         }
@@ -94,7 +105,8 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                 .sorted(Comparator.comparing(Refusal::from).thenComparing(Refusal::to))
                 .toList();
         if (!refusals.isEmpty()) {
-            return fail("%s", summary(refusals))
+            return FaultId.addTo(
+                            fail("%s", summary(refusals)), refusals.stream().map(refusal -> refusal.id()))
                     .expected("a login by key from each member to each other")
                     .actual("%d of %d do not work".formatted(refusals.size(), tried.size()))
                     .evidence(refusals.stream().map(Refusal::words).toList())

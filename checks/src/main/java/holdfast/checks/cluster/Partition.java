@@ -7,6 +7,7 @@ import static holdfast.check.Verdict.unknown;
 
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -62,9 +63,12 @@ public final class Partition implements Check.OfCluster<MemberState> {
             return Optional.empty();
         }
         List<String> views = partitions.stream().map(cluster::words).toList();
-        return Optional.of(fail(
-                        "the members see different clusters: %s; it is split, or was changing just now",
-                        String.join("; ", views))
+        return Optional.of(FaultId.addTo(
+                        fail(
+                                "the members see different clusters: %s; it is split, or was changing just now",
+                                String.join("; ", views)),
+                        Views.ids(cluster))
+                .comparedOn("split")
                 .expected("one membership, the same for all")
                 .actual("%d of them".formatted(partitions.size()))
                 .evidence(Views.evidence(cluster))

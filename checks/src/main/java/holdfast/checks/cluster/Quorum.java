@@ -7,6 +7,7 @@ import static holdfast.check.Verdict.unknown;
 
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -64,19 +65,25 @@ public final class Quorum implements Check.OfCluster<MemberState> {
         ClusterState.RespondingMember first = lost.get(0);
         holdfast.proxmox.Quorum count = first.count();
         String absent = String.join(", ", first.absent());
-        return Optional.of(fail(
-                        "%s: %d of %d votes are present where %d are needed%s; /etc/pve is read-only there",
-                        lost.size() == cluster.responding().size()
-                                ? "the cluster has no quorum"
-                                : "%s has no quorum while others have".formatted(Views.names(lost)),
-                        count.total(),
-                        count.expected(),
-                        count.needed(),
-                        // Enough votes and no quorum: not all members have been seen since the start.
-                        count.total() >= count.needed() && count.flags().contains("WaitForAll")
-                                ? ", and wait_for_all wants to see every member once"
-                                : "")
+        return Optional.of(FaultId.addTo(
+                        fail(
+                                "%s: %d of %d votes are present where %d are needed%s; /etc/pve is read-only there",
+                                lost.size() == cluster.responding().size()
+                                        ? "the cluster has no quorum"
+                                        : "%s has no quorum while others have".formatted(Views.names(lost)),
+                                count.total(),
+                                count.expected(),
+                                count.needed(),
+                                // Enough votes and no quorum: not all members have been seen since the start.
+                                count.total() >= count.needed() && count.flags().contains("WaitForAll")
+                                        ? ", and wait_for_all wants to see every member once"
+                                        : ""),
+                        Views.ids(cluster))
                 .expected("quorate on every member")
+                .comparedOn(
+                        "no-quorum",
+                        lost.stream().map(ClusterState.RespondingMember::node).toList())
+                .comparedOn("wait-for-all", count.flags().contains("WaitForAll"))
                 .actual("not quorate on " + Views.names(lost))
                 .evidence(evidence)
                 .remedy(Views.refused(
@@ -102,8 +109,11 @@ public final class Quorum implements Check.OfCluster<MemberState> {
             return Optional.empty();
         }
         String names = String.join(", ", stopped);
-        return Optional.of(fail("corosync is stopped on %s: there is no quorum and /etc/pve is read-only there", names)
+        return Optional.of(FaultId.addTo(
+                        fail("corosync is stopped on %s: there is no quorum and /etc/pve is read-only there", names),
+                        Views.ids(cluster))
                 .expected("quorate on every member")
+                .comparedOn("corosync-stopped", stopped)
                 .actual("corosync is stopped on " + names)
                 .evidence(evidence)
                 .remedy(Views.refused(
@@ -115,13 +125,19 @@ public final class Quorum implements Check.OfCluster<MemberState> {
     /** corosync is quorate some seconds before pmxcfs is; if it stays so, /etc/pve cannot be written. */
     private static Optional<Verdict> pmxcfs(ClusterState cluster, List<String> evidence) {
         return cluster.responding().stream()
-                .filter(responder -> responder.state().membership().members()
-                                instanceof Reading.Known<Membership.Members>(var members)
-                        && !members.quorate())
+                .filter(Quorum::isPmxcfsInquorate)
                 .findFirst()
-                .map(responder -> fail(
-                                "corosync is quorate, but pmxcfs on %s does not say so: /etc/pve is read-only there",
-                                responder.node())
+                .map(responder -> FaultId.addTo(
+                                fail(
+                                        "corosync is quorate, but pmxcfs on %s does not say so: /etc/pve is read-only there",
+                                        responder.node()),
+                                Views.ids(cluster))
+                        .comparedOn(
+                                "pmxcfs-not-quorate",
+                                cluster.responding().stream()
+                                        .filter(Quorum::isPmxcfsInquorate)
+                                        .map(ClusterState.RespondingMember::node)
+                                        .toList())
                         .expected("quorate in /etc/pve/.members")
                         .actual("\"quorate\": 0")
                         .evidence(evidence)
@@ -155,5 +171,10 @@ public final class Quorum implements Check.OfCluster<MemberState> {
                             }));
         }
         return lines;
+    }
+
+    private static boolean isPmxcfsInquorate(ClusterState.RespondingMember responder) {
+        return responder.state().membership().members() instanceof Reading.Known<Membership.Members>(var members)
+                && !members.quorate();
     }
 }

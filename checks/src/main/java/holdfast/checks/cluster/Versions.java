@@ -8,6 +8,7 @@ import static holdfast.check.Verdict.unknown;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -81,13 +82,16 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
                     .flatMap(entry -> entry.getValue().stream())
                     .sorted(Comparator.naturalOrder())
                     .toList();
-            return fail(
-                            "a guest that was started by QEMU %s on %s cannot move to %s while it runs",
-                            newest,
-                            String.join(", ", bySeries.getOrDefault(newest, List.of())),
-                            behind.stream()
-                                    .map(node -> "%s (%s)".formatted(node, seriesOf(bySeries, node)))
-                                    .collect(Collectors.joining(", ")))
+            return FaultId.addTo(
+                            fail(
+                                    "a guest that was started by QEMU %s on %s cannot move to %s while it runs",
+                                    newest,
+                                    String.join(", ", bySeries.getOrDefault(newest, List.of())),
+                                    behind.stream()
+                                            .map(node -> "%s (%s)".formatted(node, seriesOf(bySeries, node)))
+                                            .collect(Collectors.joining(", "))),
+                            bySeries.entrySet().stream()
+                                    .map(entry -> FaultId.of("qemu-release", entry.getKey(), entry.getValue())))
                     .expected("one series of QEMU on all members")
                     .actual(String.join(", ", series))
                     .evidence(evidence)

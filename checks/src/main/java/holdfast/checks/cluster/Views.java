@@ -1,6 +1,7 @@
 package holdfast.checks.cluster;
 
 import holdfast.change.Remedy;
+import holdfast.check.FaultId;
 import holdfast.check.Member;
 import holdfast.check.Verdict;
 import holdfast.probe.Probe;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The members' views as {@code holdfast quorum} compares them. A room probes only the parts that it judges by, so that
@@ -134,8 +136,8 @@ final class Views {
         String why = cluster.asked().stream()
                 .flatMap(view -> view.state().then(MemberState::settings)
                                 instanceof Reading.Unknown<RunningCorosync.Settings>(var reason)
-                        ? java.util.stream.Stream.of("%s (%s)".formatted(view.node(), reason))
-                        : java.util.stream.Stream.<String>empty())
+                        ? Stream.of("%s (%s)".formatted(view.node(), reason))
+                        : Stream.<String>empty())
                 .collect(Collectors.joining("; "));
         return why.isEmpty()
                 ? Optional.empty()
@@ -145,5 +147,21 @@ final class Views {
     /** Votes come from members; a number that is lowered by hand makes two clusters of one. */
     static Remedy refused(String missing, String... instead) {
         return Remedy.refused("quorum is never made by force, and 'pvecm expected' is not a fix: " + missing, instead);
+    }
+
+    /** Each member's view of the votes, for the fingerprint. The ring id is left out, because it is a counter. */
+    static Stream<FaultId> ids(ClusterState cluster) {
+        return Stream.concat(
+                cluster.responding().stream()
+                        .map(member -> FaultId.of(
+                                "view",
+                                member.node(),
+                                member.count().quorate(),
+                                member.count().total(),
+                                member.count().expected(),
+                                member.count().needed(),
+                                member.count().device(),
+                                member.sees())),
+                cluster.silent().stream().map(member -> FaultId.of("no-view", member.node())));
     }
 }

@@ -5,6 +5,7 @@ import static holdfast.check.Verdict.pass;
 
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -61,9 +62,17 @@ public final class Votes implements Check.OfCluster<MemberState> {
         ClusterState.RespondingMember first = lowered.get(0);
         int configured = first.wanted();
         String absent = String.join(", ", first.absent());
-        return Optional.of(fail(
-                        "corosync on %s expects %d votes where %d are configured: somebody ran 'pvecm expected', and this quorum may be one half of a split",
-                        Views.names(lowered), first.count().expected(), configured)
+        return Optional.of(FaultId.addTo(
+                        fail(
+                                "corosync on %s expects %d votes where %d are configured: somebody ran 'pvecm expected', and this quorum may be one half of a split",
+                                Views.names(lowered), first.count().expected(), configured),
+                        Views.ids(cluster))
+                .comparedOn(
+                        "expected-votes-lowered",
+                        lowered.stream()
+                                .map(ClusterState.RespondingMember::node)
+                                .toList())
+                .comparedOn("configured-votes", configured)
                 .expected("%d expected votes".formatted(configured))
                 .actual("%d".formatted(first.count().expected()))
                 .evidence(Views.evidence(cluster))
@@ -118,15 +127,26 @@ public final class Votes implements Check.OfCluster<MemberState> {
             instead.add("compare the votes of each member with corosync.conf: corosync-quorumtool -s");
         }
         boolean everywhere = incomplete.size() == cluster.responding().size();
-        return Optional.of(fail(
-                        "%s %d of %d votes %s: %s",
-                        everywhere
-                                ? "only"
-                                : Views.names(incomplete) + Plural.of(incomplete.size(), " counts", " count") + " only",
-                        first.count().total(),
-                        first.wanted(),
-                        everywhere ? "are present" : "as present",
-                        String.join("; ", why))
+        return Optional.of(FaultId.addTo(
+                        fail(
+                                "%s %d of %d votes %s: %s",
+                                everywhere
+                                        ? "only"
+                                        : Views.names(incomplete) + Plural.of(incomplete.size(), " counts", " count")
+                                                + " only",
+                                first.count().total(),
+                                first.wanted(),
+                                everywhere ? "are present" : "as present",
+                                String.join("; ", why)),
+                        Views.ids(cluster))
+                .comparedOn("configured-votes", first.wanted())
+                .comparedOn("missing-member", absent)
+                .comparedOn(
+                        "no-qdevice-vote",
+                        without.stream()
+                                .map(member -> member.node() + "/"
+                                        + deviceState(member).orElse(""))
+                                .toList())
                 .expected("%d votes".formatted(first.wanted()))
                 .actual("%d votes".formatted(first.count().total()))
                 .evidence(Views.evidence(cluster))
@@ -138,17 +158,22 @@ public final class Votes implements Check.OfCluster<MemberState> {
 
     /** What votequorum says of the member's own QDevice client, such as {@code NR}: not registered. */
     private static String cell(ClusterState.RespondingMember responder) {
-        return responder.count().members().stream()
-                .filter(Quorum.Voter::local)
-                .flatMap(row -> row.device().stream())
-                .map(cell -> " (%s)"
+        return deviceState(responder)
+                .map(state -> " (%s)"
                         .formatted(
-                                switch (cell.split(",", 2)[0]) {
+                                switch (state) {
                                     case "NR" -> "its client is not registered";
                                     case "NA" -> "its client is not alive";
                                     default -> "its client gets no vote";
                                 }))
-                .findFirst()
                 .orElse("");
+    }
+
+    private static Optional<String> deviceState(ClusterState.RespondingMember responder) {
+        return responder.count().members().stream()
+                .filter(Quorum.Voter::local)
+                .flatMap(row -> row.device().stream())
+                .map(cell -> cell.split(",", 2)[0])
+                .findFirst();
     }
 }

@@ -6,6 +6,7 @@ import static holdfast.check.Verdict.unknown;
 
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.netfilter.KernelRules;
@@ -226,7 +227,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 .or(() -> notLoaded(facts, evidence))
                 .or(() -> inputPolicy(facts, policy, evidence))
                 .map(verdict -> verdict instanceof Verdict.Fail fail
-                        ? fail.remedy(EnableFirewall.remedy(facts, policy))
+                        ? FaultId.addTo(fail, ids(facts)).remedy(EnableFirewall.remedy(facts, policy))
                         : verdict)
                 .or(() -> members(facts))
                 .or(() -> unrecognized(facts))
@@ -267,6 +268,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                                     ? "the firewall is on for a trial only, for %d more seconds"
                                     : "the firewall is off: its trial ended %d seconds ago",
                             Math.abs(left))
+                    .comparedOn(left > 0 ? "trial-running" : "trial-ended")
                     .expected("enable: 1 in cluster.fw")
                     .actual("enable: " + enable)
                     .evidence(evidence));
@@ -281,12 +283,14 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                             ? "Proxmox ignores %s of cluster.fw: only 0 and 1 mean something".formatted(ignored.get(0))
                             : "cluster.fw does not say enable: 1";
             return Optional.of(fail("the firewall is off for the whole datacenter: %s", why)
+                    .comparedOn("datacenter-disabled")
                     .expected("enable: 1 in cluster.fw")
                     .actual(facts.cluster().isEmpty() ? "no cluster.fw" : "off")
                     .evidence(evidence));
         }
         if (facts.host().flatMap(file -> file.number("enable")).orElse(1L) == 0) {
             return Optional.of(fail("the firewall is off on this node: host.fw says enable: 0")
+                    .comparedOn("node-disabled")
                     .expected("enable: 1, or no such line in host.fw")
                     .actual("enable: 0")
                     .evidence(evidence));
@@ -306,6 +310,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     table.hooked()
                             ? table.open().map(rule -> open("nftables", rule, evidence))
                             : Optional.of(fail("switched on, but the kernel has no table inet proxmox-firewall")
+                                    .comparedOn("table-missing")
                                     .expected("the table in the kernel")
                                     .actual("no such table")
                                     .evidence(evidence));
@@ -320,6 +325,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
     private static Verdict stopped(String unit, String state, List<String> evidence) {
         return fail("switched on, but %s is %s: no rules are in force", unit, state.isEmpty() ? "not there" : state)
+                .comparedOn("service-inactive", unit)
                 .expected(unit + " active")
                 .actual(state)
                 .evidence(evidence);
@@ -334,6 +340,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     yield Optional.of(fail(
                                     "a rule before Proxmox's own lets everybody in (%s): %s",
                                     family, kernel.bypass().get())
+                            .comparedOn("bypass-rule", family, kernel.bypass().get())
                             .expected("INPUT begins with PVEFW-INPUT")
                             .actual(kernel.bypass().get())
                             .evidence(evidence));
@@ -345,6 +352,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                                     kernel.hooked()
                                             ? "PVEFW-HOST-IN is not reached"
                                             : "INPUT does not lead to PVEFW-INPUT")
+                            .comparedOn("rules-not-loaded", family)
                             .expected("PVEFW-INPUT and PVEFW-HOST-IN in the kernel")
                             .actual("not there")
                             .evidence(evidence));
@@ -356,6 +364,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
     private static Verdict open(String family, String rule, List<String> evidence) {
         return fail("a rule of the firewall lets everybody in to every port (%s): %s", family, rule)
+                .comparedOn("accept-all-rule", family, rule)
                 .expected("rules that name a source or a port")
                 .actual(rule)
                 .evidence(evidence);
@@ -377,6 +386,10 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         }
         if (weaker(inForce, policy.firewall().inputPolicy())) {
             return Optional.of(fail("what no rule names is let in: the input policy is %s", inForce)
+                    .comparedOn("input-policy", inForce.name())
+                    .comparedOn(
+                            "required-input-policy",
+                            policy.firewall().inputPolicy().name())
                     .expected(policy.firewall().inputPolicy().toString())
                     .actual(inForce.toString())
                     .evidence(evidence));
@@ -414,5 +427,33 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                                 kernel.hostChain() ? "yes" : "no",
                                 kernel.policy().map(InputPolicy::toString).orElse("not told"));
         };
+    }
+
+    /** The settings and states that the evidence shows, without line numbers. */
+    private static Stream<FaultId> ids(Facts facts) {
+        List<FaultId> ids = new ArrayList<>();
+        ids.add(FaultId.of("services", facts.pveFirewall(), facts.proxmoxFirewall()));
+        Stream.concat(facts.cluster().stream(), facts.host().stream())
+                .forEach(file -> ids.add(FaultId.of(
+                        "file",
+                        file.kind(),
+                        Stream.of("enable", "policy_in", "nftables")
+                                .map(key -> key + ":" + file.options().getOrDefault(key, ""))
+                                .toList(),
+                        file.ignored().stream()
+                                .map(line -> line.substring(line.indexOf(':') + 1))
+                                .toList())));
+        List<Reading<ProxmoxChains>> families = facts.kernel();
+        for (int i = 0; i < families.size(); i++) {
+            if (families.get(i) instanceof Reading.Known<ProxmoxChains>(var kernel)) {
+                ids.add(FaultId.of(
+                        "kernel",
+                        i,
+                        kernel.hooked(),
+                        kernel.hostChain(),
+                        kernel.policy().stream().toList()));
+            }
+        }
+        return ids.stream();
     }
 }

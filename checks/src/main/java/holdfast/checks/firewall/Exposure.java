@@ -6,6 +6,7 @@ import static holdfast.check.Verdict.unknown;
 
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.netfilter.AddressSet;
@@ -169,6 +170,6 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                 .rule()
                 .map(text -> " (by " + Clean.line(text, 200) + ")")
                 .orElse(" (no rule stands in the way)");
-        return fail("%s%s", sentence, rule);
+        return FaultId.addTo(fail("%s%s", sentence, rule), open.stream().map(OpenPort::id));
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.check.FaultId;
 import holdfast.netfilter.AddressSet;
 import holdfast.netfilter.Transport;
 import holdfast.text.Cidr;
@@ -45,5 +46,21 @@ record OpenPort(
                 ? "anybody"
                 : untrusted.networks(3).stream().map(Cidr::shortest).collect(Collectors.joining(", "))
                         + (untrusted.networks(4).size() > 3 ? " and others" : "");
+    }
+
+    /** The id for the fingerprint. A port that is open to the internet keeps its id when a blocklist changes. */
+    FaultId id() {
+        return FaultId.of(
+                everybody ? "open-to-internet" : "open-to-networks",
+                transport,
+                port,
+                owner.substring(owner.lastIndexOf(' ') + 1),
+                through.stream().toList(),
+                untrusted.isIpv6(),
+                everybody
+                        ? List.of()
+                        : untrusted.networks(Integer.MAX_VALUE).stream()
+                                .map(Cidr::shortest)
+                                .toList());
     }
 }

@@ -8,6 +8,8 @@ import static holdfast.check.Verdict.unknown;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.FaultMessage;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -142,7 +144,9 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
         List<HaStatus.Fault> faults = status.faults();
         return faults.stream()
                 .findFirst()
-                .map(first -> fail("%s%s", first.text(), Plural.moreClauses(faults.size(), 1))
+                .map(first -> FaultId.addTo(
+                                fail("%s%s", first.text(), Plural.moreClauses(faults.size(), 1)),
+                                faults.stream().map(HaStatus.Fault::id))
                         .expected(
                                 "an active HA manager, a running agent on each member, and no resource in error or frozen")
                         .actual(first.text())
@@ -166,6 +170,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
         }
         String names = String.join(", ", without);
         return Optional.of(fail("watchdog-mux does not run on %s: HA starts and guards no guest there", names)
+                .comparedOn("watchdog-mux-stopped", without)
                 .expected("watchdog-mux runs on every member and has the watchdog open")
                 .actual("it does not run on " + names)
                 .evidence(evidence(views))
@@ -187,6 +192,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
         }
         String names = String.join(", ", unguarded);
         return Optional.of(fail("HA's agent guards guests on %s, and no watchdog is armed there", names)
+                .comparedOn("watchdog-not-armed", unguarded)
                 .expected("an armed watchdog wherever HA's agent is active")
                 .actual("none on " + names)
                 .evidence(evidence(views))
@@ -203,21 +209,36 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
         Set<String> names = new TreeSet<>();
         views.forEach(view -> names.addAll(view.facts().membership().memberNames()));
         Map<String, List<String>> bound = new LinkedHashMap<>();
+        List<FaultId> ids = new ArrayList<>();
         Set<String> steps = new LinkedHashSet<>();
         for (View view : views) {
             Recovery recovery = new Recovery(view.placement(), ha, interfaces);
             for (GuestConfig guest : view.guests()) {
                 // The member that lacks the least shows what has to change.
-                Optional<Map<String, String>> least = names.stream()
+                Optional<Map<FaultMessage, String>> least = names.stream()
                         .filter(name -> !name.equals(view.name()))
                         .map(name -> recovery.obstacles(guest, view.node(), name))
-                        .min(Comparator.<Map<String, String>>comparingInt(Map::size)
+                        .min(Comparator.<Map<FaultMessage, String>>comparingInt(Map::size)
                                 .thenComparing(lacking -> lacking.containsValue(Recovery.MOVE)));
                 if (view.placement().managed().contains(guest.id())
                         && least.filter(Map::isEmpty).isEmpty()) {
-                    Map<String, String> lacking = least.orElse(Map.of("no other member", Recovery.MOVE));
+                    Map<FaultMessage, String> lacking = least.orElse(
+                            Map.of(new FaultMessage(FaultId.of("no-other-member"), "no other member"), Recovery.MOVE));
                     bound.computeIfAbsent(view.node(), node -> new ArrayList<>())
-                            .add("%s (%s)".formatted(guest.id(), String.join(", ", lacking.keySet())));
+                            .add("%s (%s)"
+                                    .formatted(
+                                            guest.id(),
+                                            String.join(
+                                                    ", ",
+                                                    lacking.keySet().stream()
+                                                            .map(FaultMessage::text)
+                                                            .toList())));
+                    lacking.keySet()
+                            .forEach(fault -> ids.add(FaultId.of(
+                                    fault.id().key(),
+                                    guest.id(),
+                                    view.node(),
+                                    fault.id().value())));
                     steps.addAll(lacking.values());
                 }
             }
@@ -228,7 +249,9 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
         List<String> all = bound.entrySet().stream()
                 .map(entry -> "%s on %s".formatted(String.join(", ", entry.getValue()), entry.getKey()))
                 .toList();
-        return Optional.of(fail("HA could not restart these guests on another member: %s", String.join("; ", all))
+        return Optional.of(FaultId.addTo(
+                        fail("HA could not restart these guests on another member: %s", String.join("; ", all)),
+                        ids.stream())
                 .expected("for each HA guest, another member with its disks, bridges and devices that HA's rules allow")
                 .actual(String.join("; ", all))
                 .evidence(evidence(views))

@@ -1,5 +1,6 @@
 package holdfast.checks.ha;
 
+import holdfast.check.FaultId;
 import holdfast.proxmox.HighAvailability;
 import holdfast.proxmox.HighAvailability.Agent;
 import holdfast.proxmox.HighAvailability.Service;
@@ -16,7 +17,7 @@ import java.util.TreeSet;
  */
 record HaStatus(HighAvailability ha, Set<String> managed, long now) {
 
-    record Fault(String text, String advice) {}
+    record Fault(FaultId id, String text, String advice) {}
 
     /** After this, {@code ha-manager status} reports "old timestamp - dead?". */
     private static final long STALE_SECONDS = 30;
@@ -27,11 +28,15 @@ record HaStatus(HighAvailability ha, Set<String> managed, long now) {
     /** The first one is the most likely cause of the others. */
     List<Fault> faults() {
         if (ha.disarmed()) {
-            return List.of(new Fault("HA is disarmed", "arm it: ha-manager crm-command arm-ha"));
+            return List.of(
+                    new Fault(FaultId.of("disarmed"), "HA is disarmed", "arm it: ha-manager crm-command arm-ha"));
         }
         List<Fault> faults = new ArrayList<>();
         if (isStale(ha.timestamp())) {
-            faults.add(new Fault("no HA manager (CRM) is active", "on each member: systemctl status pve-ha-crm"));
+            faults.add(new Fault(
+                    FaultId.of("crm-inactive"),
+                    "no HA manager (CRM) is active",
+                    "on each member: systemctl status pve-ha-crm"));
         }
         ha.nodes().forEach((node, state) -> {
             Agent agent = ha.agents().get(node);
@@ -40,15 +45,22 @@ record HaStatus(HighAvailability ha, Set<String> managed, long now) {
                 return;
             }
             if (agent == null || isStale(agent.timestamp()) || agent.mode().matches("restart|shutdown|disarm")) {
-                faults.add(new Fault("the HA agent (LRM) of %s is not running".formatted(node), advice));
+                faults.add(new Fault(
+                        FaultId.of("lrm-stopped", node),
+                        "the HA agent (LRM) of %s is not running".formatted(node),
+                        advice));
             } else if (agent.state().matches("wait_for_agent_lock|lost_agent_lock")
                     && ha.on(node).stream().anyMatch(service -> isManaged(service, "started"))) {
-                faults.add(new Fault("the HA agent (LRM) of %s does not hold its lock".formatted(node), advice));
+                faults.add(new Fault(
+                        FaultId.of("lrm-without-lock", node),
+                        "the HA agent (LRM) of %s does not hold its lock".formatted(node),
+                        advice));
             }
         });
         ha.services().stream()
                 .filter(service -> isManaged(service, "error|freeze|fence|recovery"))
                 .forEach(service -> faults.add(new Fault(
+                        FaultId.of("resource-state", service.id(), service.node(), service.state()),
                         "%s on %s is in HA state %s".formatted(service.id(), service.node(), service.state()),
                         "on %s: journalctl -u pve-ha-lrm -u pve-ha-crm".formatted(service.node()))));
         return faults;

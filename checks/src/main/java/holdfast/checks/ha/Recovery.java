@@ -1,8 +1,11 @@
 package holdfast.checks.ha;
 
+import holdfast.check.FaultId;
+import holdfast.check.FaultMessage;
 import holdfast.proxmox.GuestConfig;
 import holdfast.proxmox.GuestPlacement;
 import holdfast.proxmox.HighAvailability;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,23 +23,27 @@ record Recovery(GuestPlacement placement, HighAvailability ha, Map<String, Set<S
     private static final String RULES = "review the HA rules and groups in /etc/pve/ha";
 
     /** Each obstacle with its advice; empty if the guest can start on the target. */
-    Map<String, String> obstacles(GuestConfig guest, String home, String target) {
-        Map<String, String> found = new TreeMap<>();
+    Map<FaultMessage, String> obstacles(GuestConfig guest, String home, String target) {
+        Map<FaultMessage, String> found = new TreeMap<>(Comparator.comparing(FaultMessage::text));
         for (String storage : guest.storages()) {
             if (placement.reaches(target, guest, storage)) {
                 continue;
             }
             if (placement.replicates(target, guest, storage)) {
-                found.put(
+                add(
+                        found,
+                        FaultId.of("stale-replica", storage),
                         storage + ": no up-to-date replica",
                         "check the replication jobs, on %s: pvesr status".formatted(home));
             } else {
-                found.put(storage, MOVE);
+                add(found, FaultId.of("local-storage", storage), storage, MOVE);
             }
         }
         guest.images().forEach((drive, storage) -> {
             if (!placement.shares(target, storage)) {
-                found.put(
+                add(
+                        found,
+                        FaultId.of("local-iso", storage),
                         "ISO image in " + storage,
                         "eject the ISO image, on %s: %s".formatted(home, guest.eject(drive)));
             }
@@ -44,17 +51,33 @@ record Recovery(GuestPlacement placement, HighAvailability ha, Map<String, Set<S
         guest.bridges().stream()
                 .filter(bridge ->
                         !interfaces.getOrDefault(target, guest.bridges()).contains(bridge))
-                .forEach(bridge -> found.put("bridge " + bridge, "create the bridge on the other members"));
-        guest.devices().forEach(device -> found.put("local device " + device, "use a resource mapping for the device"));
+                .forEach(bridge -> add(
+                        found,
+                        FaultId.of("bridge-missing", bridge),
+                        "bridge " + bridge,
+                        "create the bridge on the other members"));
+        guest.devices()
+                .forEach(device -> add(
+                        found,
+                        FaultId.of("local-device", device),
+                        "local device " + device,
+                        "use a resource mapping for the device"));
         guest.mappings().stream()
                 .filter(mapping -> !placement.hasMapping(target, mapping))
-                .forEach(mapping -> found.put("mapping " + mapping, "add another member to the resource mapping"));
+                .forEach(mapping -> add(
+                        found,
+                        FaultId.of("mapping-missing", mapping),
+                        "mapping " + mapping,
+                        "add another member to the resource mapping"));
         if (!isAllowed(guest.id(), target)) {
-            found.put("HA rule or group", RULES);
+            add(found, FaultId.of("ha-rule"), "HA rule or group", RULES);
         }
         if (!ha.nodes().getOrDefault(target, "").equals("online") || ha.inMaintenance(target)) {
-            found.put(
-                    "%s is offline or in maintenance".formatted(target), "see the members' states: ha-manager status");
+            add(
+                    found,
+                    FaultId.of("target-unavailable", target),
+                    "%s is offline or in maintenance".formatted(target),
+                    "see the members' states: ha-manager status");
         }
         return found;
     }
@@ -69,5 +92,9 @@ record Recovery(GuestPlacement placement, HighAvailability ha, Map<String, Set<S
                                 : ha.on(target).stream()
                                         .noneMatch(other -> !other.id().equals(id)
                                                 && bond.resources().contains(other.id())));
+    }
+
+    private static void add(Map<FaultMessage, String> found, FaultId id, String text, String advice) {
+        found.put(new FaultMessage(id, text), advice);
     }
 }

@@ -10,6 +10,7 @@ import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.host.Startup.Loader;
@@ -111,7 +112,9 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 .toList();
         if (!obstacles.isEmpty()) {
             Obstacle worst = obstacles.get(0);
-            return fail("%s%s", worst.words(), Plural.moreClauses(obstacles.size(), 1))
+            return FaultId.addTo(
+                            fail("%s%s", worst.words(), Plural.moreClauses(obstacles.size(), 1)),
+                            obstacles.stream().map(Obstacle::id))
                     .severity(worst.severity())
                     .expected("no fault in the configuration for the next boot")
                     .actual(Plural.count(obstacles.size(), "fault"))
@@ -143,6 +146,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         String text = Clean.line(name.text(), 64);
         if (name.addresses().stream().allMatch(Cidr::isLoopback)) {
             return Optional.of(new Obstacle(
+                    FaultId.of("name-not-routable", text, addresses(name)),
                     "%s means %s, and pmxcfs does not start without an address that others can reach"
                             .formatted(text, name.addresses().isEmpty() ? "nothing" : addresses(name)),
                     Severity.HIGH,
@@ -150,6 +154,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         }
         if (name.addresses().stream().noneMatch(name.own()::contains)) {
             return Optional.of(new Obstacle(
+                    FaultId.of("name-not-local", text, addresses(name)),
                     "%s means %s, which is no address of this node: the others would look for it there"
                             .formatted(text, addresses(name)),
                     Severity.MEDIUM,
@@ -158,6 +163,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         return name.isSettled()
                 ? Optional.empty()
                 : Optional.of(new Obstacle(
+                        FaultId.of("name-not-in-hosts", text),
                         "%s is not in /etc/hosts: while no name server answers, pmxcfs does not start".formatted(text),
                         Severity.MEDIUM,
                         hosts(text)));
@@ -168,6 +174,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         return startup.nextName().equals(startup.name().text())
                 ? Optional.empty()
                 : Optional.of(new Obstacle(
+                        FaultId.of("hostname-differs", name, startup.nextName()),
                         "/etc/hostname has %s, but the node and its guests are registered as %s"
                                 .formatted(
                                         startup.nextName().isEmpty()
@@ -187,6 +194,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                         .filter(any -> service != null && service.isActive()))
                 .filter(state -> state.startsWith(MISSING))
                 .map(state -> new Obstacle(
+                        FaultId.of("corosync-file-missing", state.substring(MISSING.length())),
                         "%s is missing or too short, so corosync will not start"
                                 .formatted(Clean.line(state.substring(MISSING.length()), 100)),
                         Severity.HIGH,
@@ -214,6 +222,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     String place = Clean.line(mount.place(), 80);
                     return mount.isMissing()
                             ? new Obstacle(
+                                    FaultId.of("device-missing", mount.device(), mount.place()),
                                     "/etc/fstab wants %s at %s, and it is not there: the start ends in a rescue shell"
                                             .formatted(Clean.line(mount.device(), 80), place),
                                     Severity.HIGH,
@@ -222,6 +231,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                                             "what there is: lsblk -f",
                                             "take the line out of /etc/fstab, or add nofail to its options"))
                             : new Obstacle(
+                                    FaultId.of("not-mounted", mount.place()),
                                     "/etc/fstab wants something at %s, and nothing is mounted there: should that fail, the start ends in a rescue shell"
                                             .formatted(place),
                                     Severity.LOW,
@@ -232,6 +242,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     }
 
     private static final Obstacle NETWORK = new Obstacle(
+            FaultId.of("network-pending"),
             "other network settings wait in /etc/network/interfaces.new, and the next start takes them untried",
             Severity.MEDIUM,
             refused(
@@ -252,12 +263,14 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     private static Optional<Obstacle> service(String name, ServiceState service) {
         if (service.isActive() && service.unitFile().equals("masked")) {
             return Optional.of(new Obstacle(
+                    FaultId.of("service-masked", name),
                     "%s runs, but is masked: the next start leaves it out".formatted(name),
                     Severity.HIGH,
                     refused("somebody masked it, and may have had a reason", "systemctl unmask " + name)));
         }
         if (service.isActive() && service.unitFile().matches("disabled|enabled-runtime")) {
             return Optional.of(new Obstacle(
+                    FaultId.of("service-disabled", name),
                     "%s runs, but is disabled: the next start leaves it out".formatted(name),
                     Severity.HIGH,
                     Remedy.steps(new Change.Run(
@@ -269,6 +282,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         }
         return name.equals("networking.service") && service.active().equals("failed")
                 ? Optional.of(new Obstacle(
+                        FaultId.of("service-failed", name),
                         "networking.service failed when it was started: the network may not come up by itself",
                         Severity.MEDIUM,
                         refused(

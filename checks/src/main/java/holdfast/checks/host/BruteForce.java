@@ -10,6 +10,8 @@ import holdfast.access.FailedLogins.Guesser;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.FaultMessage;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.host.Fail2banState.JailState;
@@ -86,9 +88,11 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
         List<String> evidence = free.stream()
                 .map(guesser -> "%s, by %s".formatted(guesser.address(), guesser.door().words))
                 .toList();
-        return fail(
-                        "%s could guess more than a hundred times in an hour%s",
-                        evidence.getFirst(), Plural.moreClauses(free.size(), 1))
+        return FaultId.addTo(
+                        fail(
+                                "%s could guess more than a hundred times in an hour%s",
+                                evidence.getFirst(), Plural.moreClauses(free.size(), 1)),
+                        free.stream().map(guesser -> FaultId.of("not-banned", guesser.address(), guesser.door())))
                 .expected("a ban after a few failures")
                 .actual("none")
                 .evidence(evidence)
@@ -102,15 +106,17 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
             return pass("holdfast has not set up fail2ban");
         }
         Optional<List<Cidr>> required = requiredExemptions(facts, policy);
-        List<String> faults = faults(
+        List<FaultMessage> faults = faults(
                 facts.fail2ban().orElseThrow(),
                 required.orElse(List.of()),
                 policy.pveproxy().port());
         if (!faults.isEmpty()) {
-            return fail("%s", faults.getFirst())
+            return FaultId.addTo(
+                            fail("%s", faults.getFirst().text()),
+                            faults.stream().map(FaultMessage::id))
                     .expected("running jails for all SSH and API ports that exempt members and admin networks")
-                    .actual(faults.getFirst())
-                    .evidence(faults)
+                    .actual(faults.getFirst().text())
+                    .evidence(faults.stream().map(FaultMessage::text).toList())
                     .remedy(setUp(facts, policy));
         }
         return required.isPresent()
@@ -118,26 +124,33 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
                 : unknown("fail2ban's exemptions could not be verified because the members' addresses are unknown");
     }
 
-    private static List<String> faults(Fail2banState state, List<Cidr> required, int apiPort) {
+    private static List<FaultMessage> faults(Fail2banState state, List<Cidr> required, int apiPort) {
         if (!state.outdated().isEmpty()) {
-            return List.of("%s is an outdated fail2ban jail that can ban cluster members and administrators"
-                    .formatted(state.outdated().getFirst()));
+            return List.of(new FaultMessage(
+                    FaultId.of("outdated-jail", state.outdated()),
+                    "%s is an outdated fail2ban jail that can ban cluster members and administrators"
+                            .formatted(state.outdated().getFirst())));
         }
         if (!state.unit().isActive() || state.unit().unitFile().equals("disabled")) {
-            return List.of("fail2ban.service is %s and %s"
-                    .formatted(state.unit().active(), state.unit().unitFile()));
+            return List.of(new FaultMessage(
+                    FaultId.of(
+                            "service-state", state.unit().active(), state.unit().unitFile()),
+                    "fail2ban.service is %s and %s"
+                            .formatted(state.unit().active(), state.unit().unitFile())));
         }
-        List<String> faults = new ArrayList<>();
+        List<FaultMessage> faults = new ArrayList<>();
         for (String name : List.of(Fail2ban.SSH_JAIL, Fail2ban.API_JAIL)) {
             if (state.running().stream().noneMatch(jail -> jail.name().equals(name))) {
-                faults.add("the fail2ban jail %s is not running".formatted(name));
+                faults.add(new FaultMessage(
+                        FaultId.of("jail-stopped", name), "the fail2ban jail %s is not running".formatted(name)));
             }
         }
         for (JailState jail : state.running()) {
             required.stream()
                     .filter(network -> !jail.exempts(network))
-                    .forEach(network ->
-                            faults.add("the fail2ban jail %s does not exempt %s".formatted(jail.name(), network)));
+                    .forEach(network -> faults.add(new FaultMessage(
+                            FaultId.of("not-exempt", jail.name(), network.text()),
+                            "the fail2ban jail %s does not exempt %s".formatted(jail.name(), network))));
             List<Integer> ports = switch (jail.name()) {
                 case Fail2ban.SSH_JAIL -> state.sshPorts();
                 case Fail2ban.API_JAIL -> List.of(apiPort);
@@ -145,8 +158,9 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
             };
             ports.stream()
                     .filter(port -> !jail.blocks(port))
-                    .forEach(port ->
-                            faults.add("the fail2ban jail %s does not block port %d".formatted(jail.name(), port)));
+                    .forEach(port -> faults.add(new FaultMessage(
+                            FaultId.of("port-not-blocked", jail.name(), port),
+                            "the fail2ban jail %s does not block port %d".formatted(jail.name(), port))));
         }
         return faults;
     }

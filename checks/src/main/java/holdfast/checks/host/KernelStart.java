@@ -4,6 +4,8 @@ import static holdfast.change.Remedy.refused;
 
 import holdfast.change.Change;
 import holdfast.change.Remedy;
+import holdfast.check.FaultId;
+import holdfast.check.FaultMessage;
 import holdfast.check.Severity;
 import holdfast.checks.host.Startup.Loader;
 import holdfast.probe.Reading;
@@ -52,6 +54,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         Optional<String> wanted = startup.pinned().or(() -> chosen).or(() -> newest(startup));
         if (wanted.isEmpty()) {
             return broken(new Obstacle(
+                    FaultId.of("no-kernel"),
                     "there is no kernel%s in /boot".formatted(startup.isProxmox() ? " of Proxmox VE" : ""),
                     Severity.HIGH,
                     refused(
@@ -66,6 +69,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
             if (startup.kernels().getOrDefault(file, 0L) == 0) {
                 boolean isPinned = startup.pinned().isPresent();
                 return broken(new Obstacle(
+                        FaultId.of(startup.kernels().containsKey(file) ? "boot-file-empty" : "boot-file-missing", file),
                         "%s is to start, and /boot/%s is %s"
                                 .formatted(
                                         name(kernel),
@@ -106,6 +110,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
 
     private static KernelStart partitions(String kernel, Startup startup, Loader.Partitions all) {
         List<String> stale = new ArrayList<>();
+        List<FaultId> staleIds = new ArrayList<>();
         List<String> gone = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         Set<String> booted = new TreeSet<>();
@@ -129,14 +134,18 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                     String wanted = startup.pinned()
                             .or(() -> menu.flatMap(GrubMenu::chosenKernel))
                             .orElse(kernel);
-                    Optional<String> lack = partition
+                    Optional<FaultMessage> lack = partition
                             .lack(wanted, startup.kernels())
                             .or(() -> partition.isGrub()
                                     ? otherGrubDefault(wanted, menu, partition, startup)
                                     : partition.otherDefault(
                                             wanted, startup.pinned().isPresent()));
                     booted.add(name(wanted));
-                    lack.ifPresent(words -> stale.add("the boot partition %s %s".formatted(one.getKey(), words)));
+                    lack.ifPresent(fault -> {
+                        stale.add("the boot partition %s %s".formatted(one.getKey(), fault.text()));
+                        staleIds.add(FaultId.of(
+                                fault.id().key(), one.getKey(), fault.id().value()));
+                    });
                     starts |= lack.isEmpty() || partition.startsAnother(kernel);
                 }
             }
@@ -145,6 +154,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         List<Obstacle> obstacles = new ArrayList<>();
         if (!stale.isEmpty()) {
             obstacles.add(new Obstacle(
+                    FaultId.of("boot-partition-stale", staleIds),
                     String.join("; ", stale),
                     severity,
                     Remedy.steps(REFRESH)
@@ -153,6 +163,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         }
         if (!gone.isEmpty() || all.files().isEmpty()) {
             obstacles.add(new Obstacle(
+                    FaultId.of("boot-partition-missing", gone),
                     gone.isEmpty()
                             ? "/etc/kernel/proxmox-boot-uuids names no boot partition"
                             : "the boot partition %s is not there".formatted(String.join(", ", gone)),
@@ -176,24 +187,28 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
     }
 
     /** What is wrong with the entry that GRUB starts from a boot partition. */
-    private static Optional<String> otherGrubDefault(
+    private static Optional<FaultMessage> otherGrubDefault(
             String kernel, Optional<GrubMenu> menu, Partition partition, Startup startup) {
         if (menu.isEmpty()) {
-            return Optional.of("has no grub/grub.cfg");
+            return Optional.of(new FaultMessage(FaultId.of("no-grub-config"), "has no grub/grub.cfg"));
         }
         if (!menu.get().unrecognized().isEmpty()) {
             return Optional.empty();
         }
         GrubMenu.Entry entry = menu.get().started();
         if (isRecovery(entry)) {
-            return Optional.of("starts in recovery mode");
+            return Optional.of(new FaultMessage(FaultId.of("recovery-mode"), "starts in recovery mode"));
         }
         if (!isSame(entry.kernel(), kernel)) {
-            return Optional.of("starts %s, not %s".formatted(name(entry), name(kernel)));
+            return Optional.of(new FaultMessage(
+                    FaultId.of("other-default", kernel, entry.kernel().isEmpty() ? entry.title() : entry.kernel()),
+                    "starts %s, not %s".formatted(name(entry), name(kernel))));
         }
         return entry.hasInitrd()
                 ? partition.lack(entry.kernel(), startup.kernels())
-                : Optional.of("starts %s without its initial RAM disk".formatted(name(kernel)));
+                : Optional.of(new FaultMessage(
+                        FaultId.of("without-initrd", kernel),
+                        "starts %s without its initial RAM disk".formatted(name(kernel))));
     }
 
     private static boolean isRecovery(GrubMenu.Entry entry) {
@@ -222,7 +237,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         }
 
         /** What systemd-boot starts instead: a pin, or its end, reaches the partition with the next refresh only. */
-        Optional<String> otherDefault(String kernel, boolean isPinned) {
+        Optional<FaultMessage> otherDefault(String kernel, boolean isPinned) {
             return files.keySet().stream()
                     .filter(file -> file.startsWith(DEFAULT))
                     .map(file -> file.substring(DEFAULT.length()))
@@ -230,25 +245,31 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                     .or(() -> Optional.of("proxmox-*"))
                     .filter(entry -> !entry.matches("proxmox-%s(?:\\.conf)?".formatted(Pattern.quote(kernel)))
                             && (isPinned || !entry.matches("proxmox-\\*(?:\\.conf)?")))
-                    .map(entry -> "starts %s, not %s".formatted(Clean.line(entry, 80), name(kernel)));
+                    .map(entry -> new FaultMessage(
+                            FaultId.of("other-default", kernel, entry),
+                            "starts %s, not %s".formatted(Clean.line(entry, 80), name(kernel))));
         }
 
         /** What is wrong with a kernel there. A copy that has another size was cut off when the partition was full, or is old. */
-        Optional<String> lack(String kernel, Map<String, Long> kernels) {
+        Optional<FaultMessage> lack(String kernel, Map<String, Long> kernels) {
             for (String file : List.of(IMAGE + kernel, DISK + kernel)) {
                 Long size = files.get((folder(kernel) + file).toLowerCase(Locale.ROOT));
                 if (size == null) {
-                    return Optional.of("does not have " + name(kernel));
+                    return Optional.of(
+                            new FaultMessage(FaultId.of("kernel-missing", kernel), "does not have " + name(kernel)));
                 }
                 if (!size.equals(kernels.get(file))) {
-                    return Optional.of("has another %s than /boot: %d bytes, not %d"
-                            .formatted(Clean.line(file, 80), size, kernels.get(file)));
+                    return Optional.of(new FaultMessage(
+                            FaultId.of("size-differs", file),
+                            "has another %s than /boot: %d bytes, not %d"
+                                    .formatted(Clean.line(file, 80), size, kernels.get(file))));
                 }
             }
             String entry = "loader/entries/proxmox-%s.conf".formatted(kernel).toLowerCase(Locale.ROOT);
             return folder(kernel).isEmpty() || files.containsKey(entry)
                     ? Optional.empty()
-                    : Optional.of("has no entry in its menu for " + name(kernel));
+                    : Optional.of(new FaultMessage(
+                            FaultId.of("no-menu-entry", kernel), "has no entry in its menu for " + name(kernel)));
         }
 
         /** Whether it has none of that kernel, and so starts an older one. */
@@ -271,6 +292,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         List<String> kernels = menu.kernels();
         if (!kernels.contains(kernel)) {
             return broken(new Obstacle(
+                    FaultId.of("grub-lacks-kernel", kernel, kernels),
                     "GRUB's menu does not have %s%s"
                             .formatted(
                                     name(kernel),
@@ -285,6 +307,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         GrubMenu.Entry entry = menu.started();
         if (isRecovery(entry)) {
             return broken(new Obstacle(
+                    FaultId.of("grub-recovery-mode"),
                     "GRUB starts in recovery mode, without network",
                     Severity.HIGH,
                     refused(
@@ -298,6 +321,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
             return entry.hasInitrd()
                     ? new KernelStart(List.of(), List.of(), "GRUB starts " + name(entry))
                     : broken(new Obstacle(
+                            FaultId.of("grub-without-initrd", entry.kernel()),
                             "GRUB's menu starts %s without its initial RAM disk".formatted(name(entry)),
                             severity,
                             Remedy.steps(UPDATE_GRUB)));
@@ -305,6 +329,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         String other = "GRUB starts %s, not %s".formatted(name(entry), name(kernel));
         if (startup.pinned().isPresent()) {
             return broken(new Obstacle(
+                    FaultId.of("grub-ignores-pin", kernel, entry.kernel(), entry.id()),
                     other + ", which is pinned",
                     severity,
                     refused(
@@ -313,6 +338,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         }
         if (entry.kernel().isEmpty()) {
             return broken(new Obstacle(
+                    FaultId.of("grub-other-entry", kernel, entry.title()),
                     other,
                     severity,
                     refused(
@@ -322,6 +348,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         return broken(
                 isInstalled && startup.isProxmox() && !entry.kernel().endsWith("-pve")
                         ? new Obstacle(
+                                FaultId.of("grub-debian-kernel", entry.kernel()),
                                 "GRUB starts %s, which is not Proxmox VE's".formatted(name(entry)),
                                 severity,
                                 refused(
@@ -329,6 +356,10 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                                         "remove Debian's kernels: apt remove linux-image-amd64 "
                                                 + Shell.word("linux-image-" + entry.kernel()),
                                         "update-grub"))
-                        : new Obstacle(other, severity, Remedy.steps(UPDATE_GRUB)));
+                        : new Obstacle(
+                                FaultId.of("grub-other-kernel", kernel, entry.kernel()),
+                                other,
+                                severity,
+                                Remedy.steps(UPDATE_GRUB)));
     }
 }

@@ -2,6 +2,7 @@ package holdfast.checks.host;
 
 import static holdfast.change.Remedy.refused;
 
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.checks.host.Startup.NodeName;
 import holdfast.text.Cidr;
@@ -102,6 +103,10 @@ record NetworkConfig(
             stack.stream()
                     .filter(port -> isUsed && !isAvailable(port))
                     .forEach(port -> obstacles.add(obstacle(
+                            FaultId.of(
+                                    links.containsKey(port) ? "interface-without-ports" : "interface-missing",
+                                    name,
+                                    port),
                             (port.equals(name) ? "" : "%s needs %s, but ".formatted(name, port))
                                     + port
                                     + (links.containsKey(port) ? " has no ports configured" : " does not exist"),
@@ -114,6 +119,7 @@ record NetworkConfig(
                 && unrecognized.isEmpty()
                 && started.stream().noneMatch(name -> hasAddress(name, node) || mayGetAddress(name, node))) {
             obstacles.add(obstacle(
+                    FaultId.of("address-not-configured", node.text()),
                     "no interface that starts at boot has the address of " + node.text(),
                     // A VPN or routing service may set it.
                     links.keySet().stream().anyMatch(name -> name.matches("(?:wg|tailscale|zt|tun|dummy).*"))
@@ -123,8 +129,9 @@ record NetworkConfig(
         return obstacles;
     }
 
-    private static Obstacle obstacle(String text, Severity severity) {
+    private static Obstacle obstacle(FaultId id, String text, Severity severity) {
         return new Obstacle(
+                id,
                 "/etc/network/interfaces: " + Clean.line(text, 200),
                 severity,
                 refused(

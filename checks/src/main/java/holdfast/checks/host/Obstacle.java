@@ -1,6 +1,7 @@
 package holdfast.checks.host;
 
 import holdfast.change.Remedy;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 
 /**
@@ -8,4 +9,4 @@ import holdfast.check.Severity;
  *
  * @param words what is wrong, where
  */
-record Obstacle(String words, Severity severity, Remedy remedy) {}
+record Obstacle(FaultId id, String words, Severity severity, Remedy remedy) {}

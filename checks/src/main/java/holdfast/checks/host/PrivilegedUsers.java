@@ -13,6 +13,7 @@ import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
@@ -45,7 +46,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
     record Facts(Accounts accounts, LoginUsed login) {}
 
     /** @param isUnnamed whether the only fault is that the policy does not name the account */
-    private record Violation(Account account, String why, Severity severity, boolean isUnnamed) {
+    private record Violation(FaultId id, Account account, String why, Severity severity, boolean isUnnamed) {
         String words() {
             return "%s %s".formatted(name(account.name()), why);
         }
@@ -77,6 +78,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                 boolean isHidden =
                         account.isRoot() || !policy.host().rootUsers().isEmpty();
                 violations.add(new Violation(
+                        routesId(account, accounts, privileged),
                         account,
                         routes(account, accounts, privileged),
                         isHidden ? Severity.HIGH : Severity.MEDIUM,
@@ -85,7 +87,9 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
         }
         violations.sort(Comparator.comparing(Violation::severity).reversed());
         if (!violations.isEmpty()) {
-            return fail("%s%s", violations.getFirst().words(), Plural.moreClauses(violations.size(), 1))
+            return FaultId.addTo(
+                            fail("%s%s", violations.getFirst().words(), Plural.moreClauses(violations.size(), 1)),
+                            violations.stream().map(Violation::id))
                     .severity(violations.getFirst().severity())
                     .expected("root, this run's user, and those of host.root_users and sshd.break_glass")
                     .actual(names(violations))
@@ -128,6 +132,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
         List<Violation> violations = new ArrayList<>();
         if (account.password() == Password.EMPTY && account.hasShell()) {
             violations.add(new Violation(
+                    FaultId.of("empty-password", account.name()),
                     account,
                     "has an empty password: it can be used from the console and from any other account",
                     isPrivileged ? Severity.CRITICAL : Severity.HIGH,
@@ -135,6 +140,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
         }
         if (!account.samePassword().isEmpty() && isPrivileged) {
             violations.add(new Violation(
+                    FaultId.of("same-password", account.name(), account.samePassword()),
                     account,
                     "has the same password as " + name(String.join(", ", account.samePassword())),
                     Severity.MEDIUM,
@@ -236,5 +242,22 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                 "chage -E %s -- %s".formatted(Shell.quote(account.expires()), user),
                 List.of(),
                 Duration.ofSeconds(20));
+    }
+
+    private static FaultId routesId(Account account, Accounts accounts, Set<String> privileged) {
+        return FaultId.of(
+                "unapproved-account",
+                account.name(),
+                account.isRoot(),
+                account.powers(),
+                accounts.sudo().of(account.name()).stream()
+                        .filter(rule -> Accounts.leadsTo(rule, privileged))
+                        .map(rule -> FaultId.of(
+                                "sudo",
+                                rule.program(),
+                                rule.targets(),
+                                rule.passwordOf().isPresent()))
+                        .distinct()
+                        .toList());
     }
 }

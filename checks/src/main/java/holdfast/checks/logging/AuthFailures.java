@@ -9,6 +9,8 @@ import holdfast.access.FailedLogins.Breach;
 import holdfast.access.FailedLogins.Failure;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.FaultMessage;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
@@ -16,7 +18,6 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.text.Clean;
-import holdfast.text.VolatileText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -45,7 +46,7 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
      *
      * @param what in words, with its article
      */
-    private record Group(String what, long count) {}
+    private record Group(FaultId id, String what, long count) {}
 
     @Override
     public Probe<FailedLogins> probe(Policy policy) {
@@ -61,12 +62,16 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
     public Verdict judge(List<Member<FailedLogins>> members, Policy policy) {
         List<FailedLogins> logs = new ArrayList<>();
         List<String> silent = new ArrayList<>();
+        List<FaultId> breachIds = new ArrayList<>();
         List<String> breaches = new ArrayList<>();
         for (Member<FailedLogins> member : members) {
             switch (member.reading()) {
                 case Reading.Unknown<FailedLogins>(var why) -> silent.add("%s: %s".formatted(member.node(), why));
                 case Reading.Known<FailedLogins>(var log) -> {
                     logs.add(log);
+                    log.breaches()
+                            .forEach(breach -> breachIds.add(
+                                    FaultId.of("password-guessed", breach.user(), member.node(), breach.address())));
                     log.breaches().stream()
                             .map(breach -> words(member.node(), breach))
                             .forEach(breaches::add);
@@ -75,7 +80,9 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
         }
         int limit = policy.logging().maxFailedLogins();
         if (!breaches.isEmpty()) {
-            return fail("a password was accepted after many that were not: %s", breaches.getFirst())
+            return FaultId.addTo(
+                            fail("a password was accepted after many that were not: %s", breaches.getFirst()),
+                            breachIds.stream())
                     .severity(Severity.CRITICAL)
                     .expected("no password guessed")
                     .actual("perhaps %d".formatted(breaches.size()))
@@ -90,22 +97,24 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
                 .sorted(Comparator.comparingLong(Group::count).reversed())
                 .toList();
         if (!groups.isEmpty()) {
-            return fail(
-                            "%s logins failed in a day %s%s",
-                            VolatileText.of(groups.getFirst().count()),
-                            groups.getFirst().what(),
-                            groups.size() > 1
-                                    ? ", and %s %s"
-                                            .formatted(
-                                                    VolatileText.of(
-                                                            groups.get(1).count()),
-                                                    groups.get(1).what())
-                                    : "")
+            return FaultId.addTo(
+                            fail(
+                                    "%s logins failed in a day %s%s",
+                                    groups.getFirst().count(),
+                                    groups.getFirst().what(),
+                                    groups.size() > 1
+                                            ? ", and %s %s"
+                                                    .formatted(
+                                                            groups.get(1).count(),
+                                                            groups.get(1).what())
+                                            : ""),
+                            groups.stream().map(Group::id))
                     .expected("at most %d from one address or for one user".formatted(limit))
+                    .comparedOn("max-failed-logins", limit)
                     .actual("more")
                     .evidence(groups.stream()
                             .limit(12)
-                            .map(group -> "%s: %s".formatted(group.what(), VolatileText.of(group.count())))
+                            .map(group -> "%s: %s".formatted(group.what(), group.count()))
                             .toList())
                     .advice(
                             "see who it is: holdfast access failures",
@@ -117,11 +126,11 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
                         "%s from one address or for one user in a day; more than %d would be guessing",
                         all.isEmpty()
                                 ? "no failed login"
-                                : VolatileText.text("at most %d failed logins"
+                                : "at most %d failed logins"
                                         .formatted(all.stream()
                                                 .mapToLong(Group::count)
                                                 .max()
-                                                .orElse(0))),
+                                                .orElse(0)),
                         limit)
                 : unknown("not all members told their failed logins: %s", silent.getFirst());
     }
@@ -137,20 +146,28 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
 
     /** Over all members, since a guesser goes from one to the next. */
     private static List<Group> groups(List<FailedLogins> logs) {
-        Map<String, Long> counts = new LinkedHashMap<>();
+        Map<FaultMessage, Long> counts = new LinkedHashMap<>();
         for (Failure failure :
                 logs.stream().flatMap(log -> log.failures().stream()).toList()) {
             Stream.of(
-                            failure.address().equals(FailedLogins.NOBODY) ? "" : "from " + failure.address(),
-                            failure.user().equals(FailedLogins.NOBODY) ? "" : "for " + Clean.line(failure.user(), 60),
-                            failure.door() == FailedLogins.Door.TOKEN
-                                    ? "with a token that is wrong or has expired"
-                                    : "")
-                    .filter(what -> !what.isEmpty())
+                            new FaultMessage(
+                                    FaultId.of("address", failure.address()),
+                                    failure.address().equals(FailedLogins.NOBODY) ? "" : "from " + failure.address()),
+                            new FaultMessage(
+                                    FaultId.of("user", failure.user()),
+                                    failure.user().equals(FailedLogins.NOBODY)
+                                            ? ""
+                                            : "for " + Clean.line(failure.user(), 60)),
+                            new FaultMessage(
+                                    FaultId.of("invalid-token"),
+                                    failure.door() == FailedLogins.Door.TOKEN
+                                            ? "with a token that is wrong or has expired"
+                                            : ""))
+                    .filter(what -> !what.text().isEmpty())
                     .forEach(what -> counts.merge(what, failure.count(), Long::sum));
         }
         return counts.entrySet().stream()
-                .map(entry -> new Group(entry.getKey(), entry.getValue()))
+                .map(entry -> new Group(entry.getKey().id(), entry.getKey().text(), entry.getValue()))
                 .toList();
     }
 }

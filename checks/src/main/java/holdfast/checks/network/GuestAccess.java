@@ -1,5 +1,6 @@
 package holdfast.checks.network;
 
+import holdfast.check.FaultId;
 import holdfast.netfilter.AddressSet;
 import holdfast.netfilter.Answer;
 import holdfast.netfilter.Endpoint;
@@ -33,7 +34,21 @@ final class GuestAccess {
     }
 
     /** @param detail the network or the NAT rule; otherwise empty */
-    record Opening(Path path, String link, String service, String detail) {}
+    record Opening(Path path, String link, Service service, String detail) {
+        FaultId id() {
+            return FaultId.of("reachable", path, link, service.host(), service.port(), service.program(), detail);
+        }
+    }
+
+    /** @param host the other member that runs the service; empty for this node */
+    record Service(String host, int port, String program) {
+        String label() {
+            if (!host.isEmpty()) {
+                return "%s port %d".formatted(host, port);
+            }
+            return program.isEmpty() ? Integer.toString(port) : "%d (%s)".formatted(port, Clean.line(program, 20));
+        }
+    }
 
     /** NFS, iSCSI, SMB, Ceph's monitors, Gluster. */
     private static final Set<Integer> STORAGE = Set.of(445, 2049, 3260, 3300, 6789, 24007);
@@ -86,7 +101,7 @@ final class GuestAccess {
         for (Endpoint member : members.services()) {
             if (!publicPorts.contains(member.port())) {
                 Answer answer = members.routed(member, link);
-                String service = "%s port %d".formatted(member.host(), member.port());
+                Service service = new Service(member.host(), member.port(), "");
                 answer.in()
                         .first()
                         .ifPresent(guest -> openings.add(new Opening(
@@ -99,7 +114,7 @@ final class GuestAccess {
         }
     }
 
-    private void examine(String link, String service, Answer answer) {
+    private void examine(String link, Service service, Answer answer) {
         Optional<Opening> opening = opening(link, service, answer.in());
         opening.ifPresent(openings::add);
         doubt(link, service, answer, opening(link, service, answer.possible()).isPresent());
@@ -110,7 +125,7 @@ final class GuestAccess {
     }
 
     /** A guest can take any address that the node routes to this interface. */
-    private Optional<Opening> opening(String link, String service, AddressSet allowed) {
+    private Optional<Opening> opening(String link, Service service, AddressSet allowed) {
         boolean ipv6 = allowed.isIpv6();
         AddressSet usable = allowed.and(filter.behind(link, ipv6));
         boolean routable = !(ipv6 ? usable.minus(AddressSet.LINK_LOCAL) : usable).isEmpty();
@@ -125,11 +140,11 @@ final class GuestAccess {
                 .min(Comparator.comparing(Opening::path));
     }
 
-    private void doubt(String link, String service, Answer answer, boolean possible) {
+    private void doubt(String link, Service service, Answer answer, boolean possible) {
         if (possible) {
             doubts.add("%s on %s depends on %s"
                     .formatted(
-                            service,
+                            service.label(),
                             Clean.line(link, 20),
                             answer.cause(answer.doubt())
                                     .map(rule -> Clean.line(rule, 200))
@@ -145,9 +160,7 @@ final class GuestAccess {
                 || (socket.transport() == Transport.TCP && STORAGE.contains(socket.port()));
     }
 
-    private static String service(ListeningSocket socket) {
-        return socket.program().isEmpty()
-                ? Integer.toString(socket.port())
-                : "%d (%s)".formatted(socket.port(), Clean.line(socket.program(), 20));
+    private static Service service(ListeningSocket socket) {
+        return new Service("", socket.port(), socket.program());
     }
 }

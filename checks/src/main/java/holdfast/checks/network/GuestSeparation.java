@@ -7,6 +7,7 @@ import static holdfast.check.Verdict.unknown;
 
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.network.GuestAccess.Opening;
@@ -22,7 +23,6 @@ import holdfast.proxmox.Membership;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
 import holdfast.text.Shell;
-import holdfast.text.VolatileText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -119,7 +119,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         List<Opening> worst =
                 all.stream().filter(opening -> opening.path() == path).toList();
         String links = list(worst, opening -> Clean.line(opening.link(), 20));
-        String services = list(worst, Opening::service);
+        String services = list(worst, opening -> opening.service().label());
         String details = list(worst, opening -> Clean.line(opening.detail(), 200));
         Verdict.Fail fail = switch (path) {
             case UNFILTERED -> fail("guests on %s can reach %s, and no rule stands between", links, services);
@@ -142,16 +142,17 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                 evidence.add("%s: %s, from %s"
                         .formatted(
                                 Clean.line(link, 20),
-                                list(here, Opening::service),
-                                VolatileText.text("guests "
+                                list(here, opening -> opening.service().label()),
+                                "guests "
                                         + Plural.list(
                                                 ids.stream()
                                                         .map(String::valueOf)
                                                         .toList(),
-                                                NAMED))));
+                                                NAMED)));
             }
         });
-        return fail.expected("a rule or another network between guests and the node")
+        return FaultId.addTo(fail, all.stream().map(Opening::id))
+                .expected("a rule or another network between guests and the node")
                 .actual("%s on %s".formatted(services, links))
                 .evidence(evidence)
                 .advice(advice(bridges, path, worst).toArray(String[]::new));

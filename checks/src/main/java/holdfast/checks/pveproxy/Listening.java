@@ -7,6 +7,7 @@ import static holdfast.check.Verdict.unknown;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** pveproxy and nobody else holds port 8006, its services run, and it answers a request over TLS. */
 @CheckInfo(
@@ -62,6 +64,11 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
 
     @Override
     public Verdict judge(Facts facts, Policy policy) {
+        Verdict result = examine(facts, policy);
+        return result instanceof Verdict.Fail fail ? FaultId.addTo(fail, ids(facts)) : result;
+    }
+
+    private static Verdict examine(Facts facts, Policy policy) {
         int port = policy.pveproxy().port();
         ApiEndpoint endpoint = facts.endpoint();
         List<String> evidence = evidence(facts, port);
@@ -76,6 +83,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         }
         if (endpoint.listeners().isEmpty()) {
             return fail("nothing listens on port %d although pveproxy is active", port)
+                    .comparedOn("no-listener", port)
                     .expected("pveproxy on port %d".formatted(port))
                     .actual("no listener")
                     .evidence(evidence)
@@ -87,6 +95,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         Optional<String> foreign = endpoint.foreign();
         if (foreign.isPresent()) {
             return fail("port %d is held by %s, not by pveproxy", port, foreign.get())
+                    .comparedOn("other-program", port, foreign.get())
                     .expected("pveproxy on port %d".formatted(port))
                     .actual(foreign.get())
                     .evidence(evidence)
@@ -106,6 +115,8 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 .map(owner -> "; port %d is held by %s".formatted(port, owner))
                 .orElse("");
         return fail("%s%s", service.isCrashLooping() ? name + " restarts again and again" : service.words(), holder)
+                .comparedOn(service.isCrashLooping() ? "crash-loop" : "service-inactive", service.id())
+                .comparedOn("other-program", facts.endpoint().foreign().stream().toList())
                 .expected("pveproxy and pvedaemon active")
                 .actual(service.words())
                 .evidence(evidence)
@@ -148,6 +159,10 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         }
         if (!right) {
             return Optional.of(fail("pveproxy listens on %s, not on %s", String.join(", ", bound), wanted)
+                    .comparedOn("listen-address", bound)
+                    .comparedOn(
+                            "required-address",
+                            expected.isEmpty() ? listenIp.stream().toList() : expected)
                     .expected(wanted)
                     .actual(String.join(", ", bound))
                     .evidence(evidence)
@@ -159,6 +174,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
             return Optional.of(fail(
                             "pveproxy listens only on %s: nobody can reach the API, other members neither",
                             String.join(", ", bound))
+                    .comparedOn("loopback-only", bound)
                     .expected("an address of the network")
                     .actual(String.join(", ", bound))
                     .evidence(evidence)
@@ -183,6 +199,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
             String status = endpoint.status().get();
             if (status.startsWith("5")) {
                 return fail("the API answers with %s: pmxcfs or pvedaemon does not serve it", status)
+                        .comparedOn("http-status", status.substring(0, Math.min(3, status.length())))
                         .expected("200: the realms are told without a login")
                         .actual(status)
                         .evidence(evidence)
@@ -203,6 +220,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
             return fail(
                             "no connection to port %d on %s: %s",
                             port, endpoint.asked().orElse("?"), orSilence(endpoint))
+                    .comparedOn("no-connection", port, endpoint.asked().orElse(""))
                     .expected("an answer over TLS")
                     .actual("no TCP connection")
                     .evidence(evidence)
@@ -214,6 +232,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                                 : "port %d speaks TLS, but no answer came to a request: %s",
                         port,
                         orSilence(endpoint))
+                .comparedOn(endpoint.chain().isEmpty() ? "no-handshake" : "no-response", port)
                 .expected("200: the realms are told without a login")
                 .actual(endpoint.chain().isEmpty() ? "no TLS handshake" : "no HTTP answer")
                 .evidence(evidence)
@@ -238,5 +257,18 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         facts.endpoint().status().ifPresent(status -> lines.add("GET /api2/json/access/domains: " + status));
         lines.addAll(facts.endpoint().settings());
         return lines;
+    }
+
+    /** The service states and settings that the evidence shows. A service in a crash loop has no stable state. */
+    private static Stream<FaultId> ids(Facts facts) {
+        return Stream.concat(
+                facts.services().values().stream()
+                        .filter(service -> SERVICES.contains(service.id()))
+                        .map(service -> FaultId.of(
+                                "service",
+                                service.id(),
+                                service.isCrashLooping() ? "crash-loop" : service.active(),
+                                service.unitFile())),
+                Stream.of(FaultId.of("settings", facts.endpoint().settings())));
     }
 }

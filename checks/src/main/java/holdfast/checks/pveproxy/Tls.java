@@ -19,6 +19,7 @@ import holdfast.proxmox.Certificates.Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The API's port refuses what is older than TLS 1.2, and suites without forward secrecy. */
 @CheckInfo(
@@ -61,6 +62,10 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
             List<String> evidence = new ArrayList<>(accepted);
             ciphers(endpoint).forEach(line -> evidence.add(FILE + ": " + line));
             return fail("port %d accepts %s", port, String.join(", and ", accepted))
+                    .comparedOn("port", port)
+                    .comparedOn("outdated-protocol", negotiated(endpoint.outdated()))
+                    .comparedOn("no-forward-secrecy", negotiated(endpoint.staticKey()))
+                    .comparedOn("setting", ciphers(endpoint))
                     .expected("TLS 1.2 or newer, with forward secrecy")
                     .actual(String.join("; ", accepted))
                     .evidence(evidence)
@@ -116,5 +121,15 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         return endpoint.settings().stream()
                 .filter(line -> line.matches("(?:export\\s+)?CIPHERS=.*"))
                 .toList();
+    }
+
+    /** The protocol version and the cipher suite of an accepted handshake, without the words between them. */
+    private static List<String> negotiated(Reading<Optional<String>> handshake) {
+        return handshake instanceof Reading.Known<Optional<String>>(var session)
+                ? session.stream()
+                        .flatMap(text -> Stream.of(text.split("[\\s,()]+")))
+                        .filter(word -> word.matches("[A-Z0-9].*"))
+                        .toList()
+                : List.of();
     }
 }

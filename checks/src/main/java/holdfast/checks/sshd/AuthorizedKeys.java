@@ -10,6 +10,7 @@ import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
@@ -61,7 +62,17 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
      * @param isSuperfluous whether it can go without asking anybody
      */
     private record Stranger(
-            String user, KeyFile file, LoginKey key, String why, Severity severity, boolean isSuperfluous) {
+            String kind,
+            String user,
+            KeyFile file,
+            LoginKey key,
+            String why,
+            Severity severity,
+            boolean isSuperfluous) {
+        FaultId id() {
+            return FaultId.of(kind, user, file.path(), key.fingerprint(), key.comment());
+        }
+
         String words() {
             return "%s, %s, %s"
                     .formatted(
@@ -73,7 +84,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
 
     private static final int SHOWN = 8;
 
-    private static final String REMOVED_MEMBER = "is that of a node which is no member any more";
+    private static final String FORMER_MEMBER = "former-member-key";
+    private static final String WEAK = "weak-key";
 
     private static String words(LoginKey key) {
         return key.fingerprint() + (key.comment().isEmpty() ? "" : " (" + Clean.line(key.comment(), 60) + ")");
@@ -143,7 +155,9 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .sorted(Comparator.comparing(Stranger::severity).reversed())
                 .toList();
         if (!all.isEmpty()) {
-            return fail("%s%s", all.getFirst().words(), Plural.moreClauses(all.size(), 1))
+            return FaultId.addTo(
+                            fail("%s%s", all.getFirst().words(), Plural.moreClauses(all.size(), 1)),
+                            all.stream().map(Stranger::id))
                     .severity(all.getFirst().severity())
                     .expected("members' keys, and strong ones that sshd.authorized_keys lists")
                     .actual(all.size() == 1 ? "another key" : "%d other keys".formatted(all.size()))
@@ -211,9 +225,17 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
             if (maySpeak
                     && key.marks().contains("member")
                     && member.filter(host -> !members.contains(host)).isPresent()) {
-                strangers.add(new Stranger(user, file, key, REMOVED_MEMBER, Severity.HIGH, !listed.isEmpty()));
+                strangers.add(new Stranger(
+                        FORMER_MEMBER,
+                        user,
+                        file,
+                        key,
+                        "is that of a node which is no member any more",
+                        Severity.HIGH,
+                        !listed.isEmpty()));
             } else if (claimed > 1 && maySpeak && !member.equals(Optional.of(membership.nodeName()))) {
                 strangers.add(new Stranger(
+                        "duplicate-member-key",
                         user,
                         file,
                         key,
@@ -222,6 +244,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         false));
             } else if (key.weakness().isPresent()) {
                 strangers.add(new Stranger(
+                        WEAK,
                         user,
                         file,
                         key,
@@ -230,6 +253,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         maySpeak && !listed.isEmpty()));
             } else if (maySpeak) {
                 strangers.add(new Stranger(
+                        "unlisted-key",
                         user,
                         file,
                         key,
@@ -254,7 +278,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
     private static Remedy remedy(Sshd sshd, Membership membership, List<Stranger> strangers, List<String> listed) {
         Map<Boolean, List<Stranger>> removed = strangers.stream()
                 .collect(Collectors.partitioningBy(
-                        stranger -> stranger.why().equals(REMOVED_MEMBER) && !stranger.isSuperfluous()));
+                        stranger -> stranger.kind().equals(FORMER_MEMBER) && !stranger.isSuperfluous()));
         List<String> steps = removed.getOrDefault(true, List.of()).stream()
                 .map(stranger -> "delete the removed member's key %s from %s"
                         .formatted(words(stranger.key()), stranger.file().path()))
@@ -290,7 +314,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         if (!kept.isEmpty()) {
             return strangers.stream()
                             .anyMatch(stranger ->
-                                    !stranger.isSuperfluous() && stranger.why().startsWith("is weak"))
+                                    !stranger.isSuperfluous() && stranger.kind().equals(WEAK))
                     ? refused(
                             "somebody may need a weak key until he has a better one",
                             "let its owner make a new one: ssh-keygen -t ed25519",

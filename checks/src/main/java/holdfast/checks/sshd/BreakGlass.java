@@ -9,6 +9,8 @@ import holdfast.accounts.Account;
 import holdfast.accounts.Accounts;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.FaultMessage;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
@@ -84,13 +86,13 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
      */
     private record Assessment(
             String user,
-            List<String> faults,
+            List<FaultMessage> faults,
             boolean holdsAnyway,
             List<String> doubts,
             boolean isVerified,
             boolean isIndependent) {
 
-        static Assessment failed(String user, List<String> faults, boolean holdsAnyway) {
+        static Assessment failed(String user, List<FaultMessage> faults, boolean holdsAnyway) {
             return new Assessment(user, faults, holdsAnyway, List.of(), false, false);
         }
 
@@ -128,10 +130,15 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         List<Assessment> failed =
                 all.stream().filter(one -> !one.faults().isEmpty()).toList();
         List<String> evidence = failed.stream()
-                .map(one -> "%s: %s".formatted(one.user(), String.join("; ", one.faults())))
+                .map(one -> "%s: %s"
+                        .formatted(
+                                one.user(),
+                                one.faults().stream().map(FaultMessage::text).collect(Collectors.joining("; "))))
                 .toList();
         if (failed.size() == users.size()) {
-            return fail("nobody is left who could get in in an emergency: %s", String.join("; ", evidence))
+            return FaultId.addTo(
+                            fail("nobody is left who could get in in an emergency: %s", String.join("; ", evidence)),
+                            ids(failed))
                     .severity(Severity.CRITICAL)
                     .expected("at least one of %s".formatted(String.join(", ", users)))
                     .actual("nobody")
@@ -139,7 +146,8 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                     .advice("restore the login of one of them while you still have access");
         }
         if (!failed.isEmpty()) {
-            return fail("%s", String.join("; ", evidence))
+            return FaultId.addTo(fail("%s", String.join("; ", evidence)), ids(failed))
+                    .comparedOn("user", users)
                     .expected("all of %s".formatted(String.join(", ", users)))
                     .actual("without " + names(failed.stream()))
                     .evidence(evidence)
@@ -161,6 +169,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                         "whether AuthorizedKeysCommand returns a key that works while /etc/pve hangs is not known");
             }
             return fail("while /etc/pve hangs nobody gets in: the keys of all break-glass users are stored there")
+                    .comparedOn("keys-only-in-pmxcfs", users)
                     .expected("keys that are stored on the node itself")
                     .actual("keys below /etc/pve only")
                     .advice(
@@ -186,7 +195,8 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
             return Assessment.doubtful(user, "the lookup of the account timed out");
         }
         if (account.isEmpty()) {
-            return Assessment.failed(user, List.of("there is no such user"), true);
+            return Assessment.failed(
+                    user, List.of(new FaultMessage(FaultId.of("no-account"), "there is no such user")), true);
         }
         Optional<Result> result = configuration.isThisRun(user)
                 ? Optional.of(new Result(Outcome.ROOT, ""))
@@ -207,7 +217,11 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
             result = Optional.of(new Result(Outcome.INCOMPLETE, "this machine is not in firewall.admin_networks"));
         }
         if (result.isPresent() && result.get().outcome() == Outcome.FAILED) {
-            return Assessment.failed(user, List.of(result.get().detail()), true);
+            return Assessment.failed(
+                    user,
+                    List.of(new FaultMessage(
+                            FaultId.of("test-login-failed"), result.get().detail())),
+                    true);
         }
         Optional<String> trouble = configuration.sshd().keys().trouble();
         if (trouble.isPresent()) {
@@ -225,7 +239,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
 
     private static Assessment assess(EmergencyLogin login, Optional<Result> result) {
         String user = login.account().name();
-        List<String> faults = login.accountFaults();
+        List<FaultMessage> faults = login.accountFaults();
         Outcome outcome = result.map(Result::outcome).orElse(Outcome.INCOMPLETE);
         boolean isDisproved = outcome == Outcome.ROOT && login.caller().kind() == Sshd.Kind.CLIENT;
         if (!isDisproved && (!faults.isEmpty() || login.sshdFault().isPresent())) {
@@ -255,5 +269,12 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                 doubts.stream().distinct().toList(),
                 outcome == Outcome.ROOT,
                 login.isIndependentOfCluster());
+    }
+
+    private static Stream<FaultId> ids(List<Assessment> failed) {
+        return failed.stream()
+                .flatMap(one -> one.faults().stream()
+                        .map(fault -> FaultId.of(
+                                fault.id().key(), one.user(), fault.id().value())));
     }
 }

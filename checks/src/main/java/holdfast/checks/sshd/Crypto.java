@@ -8,6 +8,7 @@ import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
@@ -123,12 +124,15 @@ public final class Crypto implements Check.OfNode<Sshd> {
         }
         List<String> broken = all.stream().filter(StrongAlgorithms::isBroken).toList();
         List<String> shown = broken.isEmpty() ? all : broken;
-        return fail(
-                        "sshd offers weak algorithms: %s%s",
-                        String.join(", ", shown.subList(0, Math.min(3, shown.size()))),
-                        all.size() > Math.min(3, shown.size())
-                                ? ", and %d more".formatted(all.size() - Math.min(3, shown.size()))
-                                : "")
+        return FaultId.addTo(
+                        fail(
+                                "sshd offers weak algorithms: %s%s",
+                                String.join(", ", shown.subList(0, Math.min(3, shown.size()))),
+                                all.size() > Math.min(3, shown.size())
+                                        ? ", and %d more".formatted(all.size() - Math.min(3, shown.size()))
+                                        : ""),
+                        weak.entrySet().stream()
+                                .map(entry -> FaultId.of("weak-algorithms", entry.getKey(), entry.getValue())))
                 .severity(broken.isEmpty() ? Severity.LOW : Severity.MEDIUM)
                 .expected("strong algorithms only")
                 .actual("%d weak".formatted(all.size()))

@@ -4,6 +4,8 @@ import holdfast.accounts.Account;
 import holdfast.accounts.Account.Password;
 import holdfast.accounts.Accounts;
 import holdfast.accounts.SudoRules.Rule;
+import holdfast.check.FaultId;
+import holdfast.check.FaultMessage;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.checks.sshd.LoginKeys.State;
@@ -21,69 +23,89 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
     private static final String SHELLS = ".*/((ba|da|z|k|mk|c|tc|fi|a)?sh)";
 
     /** What keeps the account from a shell or from root, whatever sshd's settings are. */
-    List<String> accountFaults() {
-        List<String> faults = new ArrayList<>();
+    List<FaultMessage> accountFaults() {
+        List<FaultMessage> faults = new ArrayList<>();
         if (account.isExpired()) {
-            faults.add("the account has expired");
+            faults.add(new FaultMessage(FaultId.of("account-expired"), "the account has expired"));
         }
         if (account.hasExpiredPassword()) {
-            faults.add("its password has expired, and has to be changed before anything else");
+            faults.add(new FaultMessage(
+                    FaultId.of("password-expired"),
+                    "its password has expired, and has to be changed before anything else"));
         }
         if (!account.hasShell()) {
-            faults.add("the account has no shell that can be started");
+            faults.add(new FaultMessage(FaultId.of("no-shell"), "the account has no shell that can be started"));
         }
         if (!account.isRoot() && !accounts.nologin().isEmpty()) {
-            faults.add("%s blocks all logins but root's"
-                    .formatted(accounts.nologin().getFirst()));
+            faults.add(new FaultMessage(
+                    FaultId.of("nologin", accounts.nologin()),
+                    "%s blocks all logins but root's"
+                            .formatted(accounts.nologin().getFirst())));
         }
         if (usableKeys().findAny().isEmpty() && authorities().findAny().isEmpty() && !asksCommand()) {
             faults.add(whyNoKey());
         }
         if (!account.isRoot() && accounts.sudo().isKnown(account)) {
             if (sudo().isEmpty()) {
-                faults.add("it cannot become root with sudo");
+                faults.add(new FaultMessage(FaultId.of("no-sudo"), "it cannot become root with sudo"));
             }
             sudo().flatMap(Rule::passwordOf)
                     .filter(this::isLocked)
-                    .ifPresent(owner -> faults.add(
+                    .ifPresent(owner -> faults.add(new FaultMessage(
+                            FaultId.of("sudo-password-locked", owner),
                             owner.equals(account.name())
                                     ? "sudo asks for its password, and it has none"
-                                    : "sudo asks for the password of %s, which has none".formatted(owner)));
+                                    : "sudo asks for the password of %s, which has none".formatted(owner))));
         }
         return faults;
     }
 
     /** The setting of sshd that keeps it from a shell. */
-    Optional<String> sshdFault() {
+    Optional<FaultMessage> sshdFault() {
         String rootLogin = caller.setting("permitrootlogin");
         String methods = caller.setting("authenticationmethods");
         String from = " from " + caller.from();
         if (!caller.setting("pubkeyauthentication").equals("yes")) {
-            return Optional.of("sshd takes no keys" + from);
+            return Optional.of(
+                    new FaultMessage(FaultId.of("pubkey-disabled", caller.origin()), "sshd takes no keys" + from));
         }
         if (!Allowed.in(caller.settings(), account.name(), caller.address(), account.groups())) {
-            return Optional.of("AllowUsers, DenyUsers or their groups keep it out" + from);
+            return Optional.of(new FaultMessage(
+                    FaultId.of("not-allowed", caller.origin()),
+                    "AllowUsers, DenyUsers or their groups keep it out" + from));
         }
         if (account.isRoot() && (rootLogin.equals("no") || rootLogin.equals("forced-commands-only"))) {
-            return Optional.of("PermitRootLogin %s keeps it out%s".formatted(rootLogin, from));
+            return Optional.of(new FaultMessage(
+                    FaultId.of("permit-root-login", rootLogin, caller.origin()),
+                    "PermitRootLogin %s keeps it out%s".formatted(rootLogin, from)));
         }
         if (Stream.of(methods.split(" ")).noneMatch(this::canAuthenticate)) {
-            return Optional.of("AuthenticationMethods %s asks for more than its key".formatted(methods));
+            return Optional.of(new FaultMessage(
+                    FaultId.of("authentication-methods", methods),
+                    "AuthenticationMethods %s asks for more than its key".formatted(methods)));
         }
         if (!usesPam() && account.password() == Password.LOCKED) {
             return Optional.of(
-                    "with UsePAM no, sshd refuses an account whose password is locked; usermod -p '*' unlocks it without setting one");
+                    new FaultMessage(
+                            FaultId.of("locked-without-pam"),
+                            "with UsePAM no, sshd refuses an account whose password is locked; usermod -p '*' unlocks it without setting one"));
         }
         if (optional("refuseconnection").equals("yes")
                 || caller.setting("maxsessions").equals("0")) {
-            return Optional.of("RefuseConnection or MaxSessions 0 keeps it out" + from);
+            return Optional.of(new FaultMessage(
+                    FaultId.of("connection-refused", caller.origin()),
+                    "RefuseConnection or MaxSessions 0 keeps it out" + from));
         }
         if (!caller.setting("chrootdirectory").matches("none|/")) {
-            return Optional.of("ChrootDirectory %s confines it%s".formatted(caller.setting("chrootdirectory"), from));
+            return Optional.of(new FaultMessage(
+                    FaultId.of("chroot", caller.setting("chrootdirectory"), caller.origin()),
+                    "ChrootDirectory %s confines it%s".formatted(caller.setting("chrootdirectory"), from)));
         }
         return Optional.of(caller.setting("forcecommand"))
                 .filter(command -> !command.equals("none"))
-                .map(command -> "ForceCommand %s replaces its shell%s".formatted(command, from));
+                .map(command -> new FaultMessage(
+                        FaultId.of("force-command", command, caller.origin()),
+                        "ForceCommand %s replaces its shell%s".formatted(command, from)));
     }
 
     /** What may refuse the login, and only a real login can show. */
@@ -235,28 +257,32 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
                 .collect(Collectors.toSet());
     }
 
-    private String whyNoKey() {
+    private FaultMessage whyNoKey() {
         return files(account.name())
                 .filter(file -> file.state() != State.READ)
-                .map(file -> file.state().words + file.culprit())
+                .map(file -> new FaultMessage(
+                        FaultId.of("key-file", file.state(), file.culprit()), file.state().words + file.culprit()))
                 .findFirst()
                 .or(() -> listed(account.name())
                         .filter(key -> !key.marks().contains("member"))
                         .flatMap(key -> fault(key).stream())
                         .findFirst()
-                        .map("sshd accepts none of its keys: "::concat))
+                        .map(fault -> new FaultMessage(fault.id(), "sshd accepts none of its keys: " + fault.text())))
                 .or(() -> listed(LoginKeys.AUTHORITIES)
                         .findAny()
-                        .map(key -> "it has no key, and AuthorizedPrincipalsFile lists no principal for it"))
-                .orElse("there is no key for it");
+                        .map(key -> new FaultMessage(
+                                FaultId.of("no-principal"),
+                                "it has no key, and AuthorizedPrincipalsFile lists no principal for it")))
+                .orElse(new FaultMessage(FaultId.of("no-key"), "there is no key for it"));
     }
 
     /** Why a key gives no shell. */
-    private Optional<String> fault(LoginKey key) {
+    private Optional<FaultMessage> fault(LoginKey key) {
         if (key.type().equals("RSA")
                 && key.bits() < Integer.parseInt(caller.settings().getOrDefault("requiredrsasize", "1024"))) {
-            return Optional.of(
-                    "RequiredRSASize %s excludes RSA of %d bits".formatted(optional("requiredrsasize"), key.bits()));
+            return Optional.of(new FaultMessage(
+                    FaultId.of("rsa-too-small", optional("requiredrsasize"), key.bits()),
+                    "RequiredRSASize %s excludes RSA of %d bits".formatted(optional("requiredrsasize"), key.bits())));
         }
         String algorithm = switch (key.type()) {
             case "RSA" -> "rsa-sha2-(256|512)|ssh-rsa";
@@ -274,26 +300,33 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
                         : "pubkeyacceptedalgorithms");
         return Stream.of(accepted.split(",")).anyMatch(name -> name.matches(algorithm))
                 ? optionFault(key)
-                : Optional.of("PubkeyAcceptedAlgorithms excludes " + key.type());
+                : Optional.of(new FaultMessage(
+                        FaultId.of("algorithm-excluded", key.type()),
+                        "PubkeyAcceptedAlgorithms excludes " + key.type()));
     }
 
-    private Optional<String> optionFault(LoginKey key) {
+    private Optional<FaultMessage> optionFault(LoginKey key) {
         return key.marks().stream()
                 .sorted()
-                .flatMap(mark -> switch (mark) {
-                    case "command" -> Stream.of("command= replaces the shell");
-                    case "expired" -> Stream.of("expiry-time= has passed");
-                    case "invalid" -> Stream.of("an option is not valid");
-                    case "member" -> Stream.of("it belongs to a cluster member");
-                    case "principals" ->
-                        key.marks().contains("authority")
-                                ? Stream.<String>empty()
-                                : Stream.of("principals= requires cert-authority");
-                    default ->
-                        mark.equals("not-from=" + caller.address())
-                                ? Stream.of("from= excludes " + caller.from())
-                                : Stream.<String>empty();
-                })
+                .flatMap(mark ->
+                        markFault(key, mark).map(text -> new FaultMessage(FaultId.of("key-option", mark), text)))
                 .findFirst();
+    }
+
+    private Stream<String> markFault(LoginKey key, String mark) {
+        return switch (mark) {
+            case "command" -> Stream.of("command= replaces the shell");
+            case "expired" -> Stream.of("expiry-time= has passed");
+            case "invalid" -> Stream.of("an option is not valid");
+            case "member" -> Stream.of("it belongs to a cluster member");
+            case "principals" ->
+                key.marks().contains("authority")
+                        ? Stream.<String>empty()
+                        : Stream.of("principals= requires cert-authority");
+            default ->
+                mark.equals("not-from=" + caller.address())
+                        ? Stream.of("from= excludes " + caller.from())
+                        : Stream.<String>empty();
+        };
     }
 }

@@ -41,11 +41,17 @@ final class HostKeySizes {
         }
         String path = weak.getFirst().path();
         int bits = weak.getFirst().keys().getFirst().bits();
+        List<String> weakKeys = weak.stream()
+                .map(file -> file.path() + ":" + file.keys().getFirst().bits())
+                .toList();
         String fault = "the host key %s is weak: RSA of %d bits".formatted(path, bits);
         if (algorithms instanceof Verdict.Fail fail) {
-            return (bits < 2048 ? fail.severity(Severity.MEDIUM) : fail).alsoEvidence(List.of(fault));
+            return (bits < 2048 ? fail.severity(Severity.MEDIUM) : fail)
+                    .comparedOn("weak-host-key", weakKeys)
+                    .alsoEvidence(List.of(fault));
         }
         return fail("%s", fault)
+                .comparedOn("weak-host-key", weakKeys)
                 .severity(bits < 2048 ? Severity.MEDIUM : Severity.LOW)
                 .expected("RSA of at least 3072 bits")
                 .actual("%d bits".formatted(bits))

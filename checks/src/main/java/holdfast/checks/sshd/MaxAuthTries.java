@@ -8,6 +8,7 @@ import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
@@ -53,9 +54,12 @@ public final class MaxAuthTries implements Check.OfNode<Sshd> {
                     : pass("at most %d attempts for each connection", limit);
         }
         Sshd.Caller first = failing.get(0);
-        return fail(
-                        "%d attempts for each connection instead of %d: %s",
-                        tries(first), limit, facts.written().explain(KEYWORD, first))
+        return FaultId.addTo(
+                        fail(
+                                "%d attempts for each connection instead of %d: %s",
+                                tries(first), limit, facts.written().explain(KEYWORD, first)),
+                        facts.ids(failing, KEYWORD, KEYWORD))
+                .comparedOn("too-many-attempts", limit)
                 .expected("max_auth_tries: %d".formatted(limit))
                 .actual("MaxAuthTries %d".formatted(tries(first)))
                 .evidence(Sshd.evidence(failing, KEYWORD))

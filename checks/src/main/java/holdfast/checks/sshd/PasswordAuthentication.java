@@ -8,6 +8,7 @@ import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
@@ -71,17 +72,23 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
         boolean everywhere = addresses(facts).stream()
                 .allMatch(address ->
                         open.stream().anyMatch(caller -> caller.address().equals(address)));
-        return fail(
-                        "%s may log in with a password from %s: %s",
-                        who(open),
-                        everywhere
-                                ? "anywhere"
-                                : open.stream()
-                                        .map(Sshd.Caller::from)
-                                        .distinct()
-                                        .limit(3)
-                                        .collect(Collectors.joining(", ")),
-                        facts.written().explain(first.passwordSetting(), first))
+        return FaultId.addTo(
+                        fail(
+                                "%s may log in with a password from %s: %s",
+                                who(open),
+                                everywhere
+                                        ? "anywhere"
+                                        : open.stream()
+                                                .map(Sshd.Caller::from)
+                                                .distinct()
+                                                .limit(3)
+                                                .collect(Collectors.joining(", ")),
+                                facts.written().explain(first.passwordSetting(), first)),
+                        facts.ids(
+                                open,
+                                first.passwordSetting(),
+                                "passwordauthentication",
+                                "kbdinteractiveauthentication"))
                 .expected("password_authentication: no")
                 .actual(
                         first.passwordSetting().equals("passwordauthentication")

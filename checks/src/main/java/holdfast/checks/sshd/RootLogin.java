@@ -8,6 +8,7 @@ import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
@@ -91,13 +92,22 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                                 && policy.sshd().rootLoginFromPeers() != holdfast.policy.RootLogin.NO))
                 .findFirst();
         if (cutOff.isPresent()) {
-            return fail(
-                            "root cannot log in from %s; %s",
-                            (cutOff.get().kind() == Sshd.Kind.SELF
-                                            ? "the node's own address %s: 'pvecm qdevice setup' and 'remove' fail halfway"
-                                            : "the cluster member %s: migration, replication and shells between nodes break")
-                                    .formatted(cutOff.get().address()),
-                            keptOut(facts, cutOff.get()))
+            return FaultId.addTo(
+                            fail(
+                                    "root cannot log in from %s; %s",
+                                    (cutOff.get().kind() == Sshd.Kind.SELF
+                                                    ? "the node's own address %s: 'pvecm qdevice setup' and 'remove' fail halfway"
+                                                    : "the cluster member %s: migration, replication and shells between nodes break")
+                                            .formatted(cutOff.get().address()),
+                                    keptOut(facts, cutOff.get())),
+                            facts.ids(
+                                    List.of(cutOff.get()),
+                                    "permitrootlogin",
+                                    "permitrootlogin",
+                                    "pubkeyauthentication"))
+                    .comparedOn(
+                            cutOff.get().rootIsListed() ? "member-locked-out" : "member-not-allowed",
+                            policy.sshd().rootLoginFromPeers().name())
                     .expected("root login from peers: "
                             + policy.sshd().rootLoginFromPeers().label())
                     .actual("PermitRootLogin " + cutOff.get().setting("permitrootlogin"))
@@ -144,11 +154,23 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         List<Sshd.Caller> sameLevel = tooOpen.stream()
                 .filter(caller -> caller.rootLogin() == worst.rootLogin())
                 .toList();
-        Verdict.Fail fail = fail(
-                        "root may log in %s from %s: %s",
-                        password ? "with a password" : "with a key",
-                        describe(sameLevel),
-                        facts.written().explain("permitrootlogin", worst))
+        Verdict.Fail fail = FaultId.addTo(
+                        fail(
+                                "root may log in %s from %s: %s",
+                                password ? "with a password" : "with a key",
+                                describe(sameLevel),
+                                facts.written().explain("permitrootlogin", worst)),
+                        facts.ids(
+                                tooOpen,
+                                "permitrootlogin",
+                                "permitrootlogin",
+                                "passwordauthentication",
+                                "kbdinteractiveauthentication"))
+                .comparedOn("root-login", worst.rootLogin().name())
+                .comparedOn("allowed", policy.sshd().rootLogin().name())
+                .comparedOn(
+                        "allowed-from-members",
+                        policy.sshd().rootLoginFromPeers().name())
                 .expected("%s; from cluster peers %s"
                         .formatted(
                                 policy.sshd().rootLogin().label(),

@@ -1,5 +1,6 @@
 package holdfast.checks.sshd;
 
+import holdfast.check.FaultId;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.policy.RootLogin;
@@ -168,6 +169,11 @@ record Sshd(
         /** Whether AllowUsers, DenyUsers and their groups let root in from here. */
         boolean rootIsListed() {
             return Allowed.in(settings, "root", address, rootGroups);
+        }
+
+        /** The address for a fingerprint, which must not depend on where the controller is. */
+        String origin() {
+            return kind == Kind.CLIENT ? kind.name() : address;
         }
 
         String from() {
@@ -380,5 +386,15 @@ record Sshd(
                                         .map(keyword -> keyword + " " + caller.setting(keyword))
                                         .collect(Collectors.joining(", "))))
                 .toList();
+    }
+
+    /** For a fingerprint: the settings of all failing callers, and where {@code cause} is set for the first. */
+    Stream<FaultId> ids(List<Caller> failing, String cause, String... keywords) {
+        return Stream.concat(
+                Stream.of(written.sourceId(cause, failing.getFirst())),
+                failing.stream()
+                        .flatMap(caller -> Stream.of(keywords)
+                                .map(keyword -> FaultId.of(
+                                        "setting", caller.user(), caller.origin(), keyword, caller.setting(keyword)))));
     }
 }

@@ -1,6 +1,6 @@
 package holdfast.checks.sshd;
 
-import holdfast.text.VolatileText;
+import holdfast.check.FaultId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -137,7 +137,7 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
                             .formatted(
                                     spelled(line.keyword()),
                                     line.value(),
-                                    line.file() + ":" + VolatileText.of(line.number()),
+                                    line.file() + ":" + line.number(),
                                     block,
                                     dropIns(line));
                 })
@@ -154,7 +154,7 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
         }
         return include.get().number() > winner.number()
                 ? "; the Include in line %s comes later, so drop-ins cannot override it"
-                        .formatted(VolatileText.of(include.get().number()))
+                        .formatted(include.get().number())
                 : "; no drop-in overrides it";
     }
 
@@ -187,5 +187,19 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
                 .filter(keyword::equalsIgnoreCase)
                 .findFirst()
                 .orElse(keyword);
+    }
+
+    /** What {@link #explain} describes, without line numbers. */
+    FaultId sourceId(String keyword, Sshd.Caller caller) {
+        return winner(keyword, caller.setting(keyword), caller)
+                .map(line -> FaultId.of(
+                        "set-in-file",
+                        line.keyword(),
+                        line.file(),
+                        line.match(),
+                        include.isPresent(),
+                        include.filter(first -> line.file().equals(main) && first.number() > line.number())
+                                .isPresent()))
+                .orElseGet(() -> FaultId.of("default-value", keyword));
     }
 }

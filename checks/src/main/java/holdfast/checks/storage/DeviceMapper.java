@@ -1,8 +1,8 @@
 package holdfast.checks.storage;
 
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.text.Clean;
-import holdfast.text.VolatileText;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,46 +15,57 @@ final class DeviceMapper {
             "add a new disk to the volume group, then repair the volume: lvconvert --repair VG/LV";
 
     /** @param status matches the start of the target's name and status */
-    private record Rule(Pattern status, Severity severity, String text, List<String> advice) {
-        Rule(String status, Severity severity, String text, String... advice) {
-            this(Pattern.compile(status), severity, text, List.of(advice));
+    private record Rule(String key, Pattern status, Severity severity, String text, List<String> advice) {
+        Rule(String key, String status, Severity severity, String text, String... advice) {
+            this(key, Pattern.compile(status), severity, text, List.of(advice));
         }
     }
 
     /** The first match counts. */
     private static final List<Rule> FAULTS = List.of(
             new Rule(
+                    "thin-pool-failed",
                     "thin-pool (?:Fail|Error|.* (?:ro|out_of_data_space|needs_check)\\b)",
                     Severity.CRITICAL,
                     "the thin pool %s accepts no new data",
                     INSPECT),
             new Rule(
+                    "volume-failed",
                     "error$|\\S+ (?:Fail|Error)$|striped .* A*D[AD]*$|cache .* (?:ro|needs_check)\\b|writecache -?[1-9]",
                     Severity.CRITICAL,
                     "the volume %s has failed",
                     INSPECT),
             new Rule(
+                    "volume-degraded",
                     "raid \\S+ \\d+ [Aa]*[D-]|raid .* D$|mirror .* 1 A*[DFSRU]|mirror .* disk \\S+ [DF]$",
                     Severity.HIGH,
                     "a device of the volume %s has failed or is missing",
                     INSPECT,
                     REPAIR),
             new Rule(
+                    "volume-not-in-sync",
                     "raid \\S+ \\d+ A*a|mirror .* (\\d+)/(?!\\1 )\\d+ ",
                     Severity.MEDIUM,
                     "the devices of the volume %s are not in sync",
                     INSPECT),
             new Rule(
+                    "path-failed",
                     "multipath .* \\d+:\\d+ F ",
                     Severity.MEDIUM,
                     "a path of the multipath device %s has failed",
                     "show the paths: multipath -ll"),
             new Rule(
+                    "snapshot-invalid",
                     "snapshot(?:-merge)? (?:Invalid|Overflow|Merge failed)",
                     Severity.MEDIUM,
                     "the snapshot %s is invalid",
                     INSPECT),
-            new Rule("integrity [1-9]|verity C", Severity.MEDIUM, "the volume %s has checksum errors", INSPECT));
+            new Rule(
+                    "checksum-errors",
+                    "integrity [1-9]|verity C",
+                    Severity.MEDIUM,
+                    "the volume %s has checksum errors",
+                    INSPECT));
 
     private static final Pattern HEALTHY = Pattern.compile(
             String.join(
@@ -92,6 +103,7 @@ final class DeviceMapper {
         for (Rule rule : FAULTS) {
             if (rule.status().matcher(status).lookingAt()) {
                 health.fault(
+                        FaultId.of(rule.key(), name),
                         rule.severity(),
                         rule.text().formatted(name),
                         rule.advice().toArray(String[]::new));
@@ -111,9 +123,10 @@ final class DeviceMapper {
     private static void usage(String name, String part, long percent, String option, Health health) {
         if (percent >= Health.FULL) {
             health.fault(
+                    FaultId.of("thin-pool-full", name, part),
                     percent >= Health.CRITICALLY_FULL ? Severity.CRITICAL : Severity.HIGH,
                     "the thin pool %s has %s %% of its %s in use: guests stop writing at 100"
-                            .formatted(name, VolatileText.of(percent), part),
+                            .formatted(name, percent, part),
                     "show the usage: lvs -a -o name,size,data_percent,metadata_percent",
                     "extend the pool: lvextend %s VG/POOL".formatted(option));
         }

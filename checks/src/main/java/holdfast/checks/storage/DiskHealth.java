@@ -1,5 +1,6 @@
 package holdfast.checks.storage;
 
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.probe.Partial;
 import holdfast.probe.Perl;
@@ -80,6 +81,7 @@ record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Hea
                         line.replace(" 124", " timed out").replace(" 127", " was not checked: install smartmontools"));
             } else if ((status & FAILING) != 0) {
                 smart.fault(
+                        FaultId.of("smart-failing", disk.group(1)),
                         Severity.HIGH,
                         "the disk %s expects to fail soon".formatted(Clean.line(disk.group(1), 20)),
                         "show its SMART data: smartctl -a " + Shell.word("/dev/" + disk.group(1)),
@@ -98,6 +100,7 @@ record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Hea
             if (pool.matches()) {
                 pools.add(pool.group(1));
                 zfs.usage(
+                        FaultId.of("pool-full", pool.group(1)),
                         "the pool " + Clean.line(pool.group(1), 60),
                         Integer.parseInt(pool.group(2)),
                         "show what uses the space: zfs list -o space -r " + Shell.word(pool.group(1)));
@@ -120,7 +123,8 @@ record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Hea
         for (String block : blocks.subList(1, blocks.size())) {
             String pool = Clean.line(block.lines().findFirst().orElse("").strip(), 60);
             Matcher status = STATUS.matcher(block);
-            String problem = status.find() ? status.group(1).replaceAll("\\s+", " ") : "no reason is given";
+            boolean hasStatus = status.find();
+            String problem = hasStatus ? status.group(1).replaceAll("\\s+", " ") : "no reason is given";
             if (HARMLESS.matcher(problem).matches()) {
                 Matcher errors = ERRORS.matcher(block);
                 if (!errors.find()) {
@@ -131,7 +135,10 @@ record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Hea
                 }
                 problem = errors.group().strip().replaceAll("\\s+", " ");
             }
+            // ZFS prints no code for every condition, so its own text, without counters, identifies the condition.
+            String condition = hasStatus ? problem.replaceAll("\\b[\\d.]+[KMG]?\\b", "#") : "";
             health.fault(
+                    FaultId.of("pool-problem", pool, condition),
                     Severity.MEDIUM,
                     "ZFS reports a problem with the pool %s: %s".formatted(pool, Clean.line(problem, 200)),
                     "show the details: zpool status -v");

@@ -1,10 +1,10 @@
 package holdfast.checks.storage;
 
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.probe.Partial;
 import holdfast.probe.Reading;
 import holdfast.probe.Sections;
-import holdfast.text.VolatileText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,21 +21,22 @@ final class Health implements Partial {
     /** From this percentage on, the severity is raised. */
     static final int CRITICALLY_FULL = 97;
 
-    record Fault(Severity severity, String text, List<String> advice) {}
+    record Fault(FaultId id, Severity severity, String text, List<String> advice) {}
 
     private final Set<Fault> faults = new LinkedHashSet<>();
     private final List<String> unrecognized = new ArrayList<>();
 
-    void fault(Severity severity, String text, String... advice) {
-        faults.add(new Fault(severity, text, List.of(advice)));
+    void fault(FaultId id, Severity severity, String text, String... advice) {
+        faults.add(new Fault(id, severity, text, List.of(advice)));
     }
 
     /** A fault if {@code percent} counts as full. */
-    void usage(String subject, long percent, String advice) {
+    void usage(FaultId id, String subject, long percent, String advice) {
         if (percent >= FULL) {
             fault(
+                    id,
                     percent >= CRITICALLY_FULL ? Severity.HIGH : Severity.MEDIUM,
-                    "%s is %s %% full".formatted(subject, VolatileText.of(percent)),
+                    "%s is %s %% full".formatted(subject, percent),
                     advice);
         }
     }

@@ -1,9 +1,9 @@
 package holdfast.checks.storage;
 
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.text.Clean;
 import holdfast.text.Shell;
-import holdfast.text.VolatileText;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -62,29 +62,43 @@ final class MdStat {
         Matcher disks = DISKS.matcher(block);
         boolean hasCount = disks.find();
         Matcher progress = PROGRESS.matcher(block);
-        String done = progress.find() ? VolatileText.text(progress.group(2)) : "";
+        String done = progress.find() ? progress.group(2) : "";
         if (head.group(2).equals("broken")) {
-            health.fault(Severity.CRITICAL, array + " has failed", inspect);
+            health.fault(FaultId.of("array-failed", device, level), Severity.CRITICAL, array + " has failed", inspect);
         } else if (head.group(2).equals("inactive")) {
-            health.fault(Severity.HIGH, array + " is inactive", inspect);
+            health.fault(FaultId.of("array-inactive", device, level), Severity.HIGH, array + " is inactive", inspect);
         } else if (hasCount
                 && (!disks.group(1).equals(disks.group(2)) || disks.group().contains("_"))) {
             String degraded = "%s has %s of %s disks".formatted(array, disks.group(2), disks.group(1));
             if (done.isEmpty()) {
                 health.fault(
+                        FaultId.of("array-degraded", device, level, disks.group()),
                         Severity.HIGH,
                         degraded,
                         inspect,
                         "add a new disk: mdadm --manage %s --add /dev/PARTITION".formatted(device));
             } else {
-                health.fault(Severity.MEDIUM, degraded + " and is being rebuilt: " + done, wait);
+                health.fault(
+                        FaultId.of("array-rebuilding", device, level, disks.group()),
+                        Severity.MEDIUM,
+                        degraded + " and is being rebuilt: " + done,
+                        wait);
             }
         } else if (block.contains("(F)")) {
-            health.fault(Severity.MEDIUM, array + " has a failed disk", inspect);
+            health.fault(
+                    FaultId.of("array-disk-failed", device, level),
+                    Severity.MEDIUM,
+                    array + " has a failed disk",
+                    inspect);
         } else if (block.contains("(read-only)")) {
-            health.fault(Severity.MEDIUM, array + " is read-only", inspect);
+            health.fault(
+                    FaultId.of("array-read-only", device, level), Severity.MEDIUM, array + " is read-only", inspect);
         } else if (!done.isEmpty()) {
-            health.fault(Severity.LOW, array + " is being synchronized: " + done, wait);
+            health.fault(
+                    FaultId.of("array-syncing", device, level),
+                    Severity.LOW,
+                    array + " is being synchronized: " + done,
+                    wait);
         } else if (!hasCount && !level.matches("raid0|linear")) {
             health.unrecognized(SOURCE, array + " has no disk count");
         }

@@ -7,6 +7,7 @@ import static holdfast.check.Verdict.unknown;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.storage.Health.Fault;
@@ -74,7 +75,9 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
     }
 
     private static Verdict failed(List<Fault> faults) {
-        return fail("%s%s", faults.getFirst().text(), Plural.moreClauses(faults.size(), 1))
+        return FaultId.addTo(
+                        fail("%s%s", faults.getFirst().text(), Plural.moreClauses(faults.size(), 1)),
+                        faults.stream().map(Fault::id))
                 .severity(faults.getFirst().severity())
                 .expected("no failed or missing disk, and less than %d %% in use".formatted(Health.FULL))
                 .actual(Plural.count(faults.size(), "fault"))

@@ -1,5 +1,6 @@
 package holdfast.checks.storage;
 
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.probe.Partial;
 import holdfast.probe.Perl;
@@ -78,6 +79,7 @@ record StorageState(boolean isContainer, int arrays, List<String> pools, List<St
         if (!pool.group(2).equals("ONLINE")) {
             String word = Shell.word(pool.group(1));
             health.fault(
+                    FaultId.of("pool-state", pool.group(1), pool.group(2)),
                     pool.group(2).equals("DEGRADED") ? Severity.HIGH : Severity.CRITICAL,
                     "the pool %s is %s".formatted(Clean.line(pool.group(1), 60), pool.group(2)),
                     "show the failed disk: zpool status " + word,
@@ -94,6 +96,7 @@ record StorageState(boolean isContainer, int arrays, List<String> pools, List<St
         }
         String uuid = line.substring(0, line.indexOf(' '));
         health.fault(
+                FaultId.of("btrfs-device-missing", uuid),
                 Severity.HIGH,
                 "a device of the btrfs file system %s is missing".formatted(Clean.line(uuid, 40)),
                 "show its devices: btrfs filesystem show " + Shell.word(uuid),
@@ -114,6 +117,7 @@ record StorageState(boolean isContainer, int arrays, List<String> pools, List<St
             Matcher row = SPACE.matcher(line);
             if (row.matches()) {
                 health.usage(
+                        FaultId.of("file-system-full", row.group(2)),
                         Clean.line(row.group(2), 80),
                         Integer.parseInt(row.group(1)),
                         "find the largest directories: du -xh --max-depth=2 %s | sort -h | tail"
@@ -132,6 +136,7 @@ record StorageState(boolean isContainer, int arrays, List<String> pools, List<St
             inactive.add(Clean.line(row.group(1), 60));
         } else if (row.group(2) != null) {
             health.usage(
+                    FaultId.of("storage-full", row.group(1)),
                     "the storage " + Clean.line(row.group(1), 60),
                     Health.percent(row.group(3), row.group(2)),
                     "list its volumes: pvesm list " + Shell.word(row.group(1)));

@@ -15,7 +15,6 @@ import holdfast.policy.Policy;
 import holdfast.probe.ClockOffset;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
-import holdfast.text.VolatileText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
@@ -86,22 +85,25 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
                             "the clocks of %s and %s are %s, more than %d ms",
                             slow.node(),
                             fast.node(),
-                            VolatileText.of(
-                                    "%.0f ms apart (measured to ±%.0f ms)",
-                                    apart,
-                                    slow.clock().uncertaintyMillis()
-                                            + fast.clock().uncertaintyMillis()),
+                            "%.0f ms apart (measured to ±%.0f ms)"
+                                    .formatted(
+                                            apart,
+                                            slow.clock().uncertaintyMillis()
+                                                    + fast.clock().uncertaintyMillis()),
                             limit)
+                    .comparedOn("slowest", slow.node())
+                    .comparedOn("fastest", fast.node())
+                    .comparedOn("max-skew-ms", limit)
                     .expected("at most %d ms".formatted(limit))
-                    .actual(VolatileText.of("%.0f ms", apart))
+                    .actual("%.0f ms".formatted(apart))
                     .evidence(measured.stream()
                             .map(one -> "%s: %s against this machine"
                                     .formatted(
                                             one.node(),
-                                            VolatileText.of(
-                                                    "%+.0f ms ± %.0f ms",
-                                                    one.clock().millis(),
-                                                    one.clock().uncertaintyMillis())))
+                                            "%+.0f ms ± %.0f ms"
+                                                    .formatted(
+                                                            one.clock().millis(),
+                                                            one.clock().uncertaintyMillis())))
                             .toList())
                     .remedy(Remedy.refused(
                             "no command brings clocks together without a step, and HA and Ceph take a step for a fault",
@@ -112,15 +114,14 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
         if (most > limit && doubt <= limit) {
             return unknown(
                     "the clocks seem %s ms apart, but the measurement is only good to ±%s ms: the way there is slow",
-                    VolatileText.of("%.0f", skew), VolatileText.of("%.0f", doubt));
+                    "%.0f".formatted(skew), "%.0f".formatted(doubt));
         }
         if (doubt > limit) {
-            return unknown(
-                    "the way to the nodes is too slow to measure %d ms: ±%s ms", limit, VolatileText.of("%.0f", doubt));
+            return unknown("the way to the nodes is too slow to measure %d ms: ±%s ms", limit, "%.0f".formatted(doubt));
         }
         if (!unread.isEmpty()) {
             return unknown("the clock of %s could not be read; the others agree", String.join(", ", unread));
         }
-        return pass("%d members agree to %s", measured.size(), VolatileText.of("%.0f ms (±%.0f ms)", skew, doubt));
+        return pass("%d members agree to %s", measured.size(), "%.0f ms (±%.0f ms)".formatted(skew, doubt));
     }
 }

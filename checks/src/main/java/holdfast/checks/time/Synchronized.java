@@ -12,7 +12,6 @@ import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
-import holdfast.text.VolatileText;
 import java.util.List;
 
 /** Exactly one time daemon runs, follows a real source, and is within the policy's offset of it. */
@@ -46,13 +45,19 @@ public final class Synchronized implements Check.OfNode<TimeState> {
             String stray = String.join(", ", facts.strays());
             return fail(
                             "%s runs outside of any service%s",
-                            VolatileText.text(stray),
+                            stray,
                             facts.active().isEmpty()
                                     ? ", and is gone after the next boot"
                                     : " beside %s: both pull at the same clock"
                                             .formatted(String.join(" and ", facts.active())))
+                    .comparedOn(
+                            "unmanaged-daemon",
+                            facts.strays().stream()
+                                    .map(line -> line.split(" ", 2)[0])
+                                    .toList())
+                    .comparedOn("daemon", facts.active())
                     .expected(wanted)
-                    .actual(VolatileText.text(stray))
+                    .actual(stray)
                     .evidence(evidence)
                     .remedy(Remedy.refused(
                             "whoever started %s may have had a reason".formatted(stray),
@@ -62,6 +67,7 @@ public final class Synchronized implements Check.OfNode<TimeState> {
         if (facts.active().isEmpty()) {
             boolean masked = facts.masked().contains("chrony");
             return fail("no time daemon runs%s", masked ? ": chrony.service is masked" : "")
+                    .comparedOn(masked ? "chrony-masked" : "no-daemon")
                     .expected(wanted)
                     .actual("chrony, systemd-timesyncd, ntpsec and openntpd are all inactive")
                     .remedy(ChronyFix.of(facts, policy));
@@ -70,6 +76,7 @@ public final class Synchronized implements Check.OfNode<TimeState> {
             return fail(
                             "%d time daemons run at once and pull at the same clock: %s",
                             facts.active().size(), String.join(", ", facts.active()))
+                    .comparedOn("several-daemons", facts.active())
                     .expected(wanted)
                     .actual(String.join(" and ", facts.active()))
                     .evidence(evidence)
@@ -93,8 +100,8 @@ public final class Synchronized implements Check.OfNode<TimeState> {
                                 answer.detail(),
                                 answer.source().isEmpty() ? "none" : answer.source(),
                                 answer.offsetMillis().isPresent()
-                                        ? VolatileText.of(
-                                                "%.3f ms", answer.offsetMillis().getAsDouble())
+                                        ? "%.3f ms"
+                                                .formatted(answer.offsetMillis().getAsDouble())
                                         : "not told");
         };
     }
@@ -108,6 +115,8 @@ public final class Synchronized implements Check.OfNode<TimeState> {
             Policy policy) {
         if (!answer.synchronised()) {
             return fail("the clock is not synchronised: %s", answer.detail())
+                    .comparedOn(answer.state(), daemon)
+                    .comparedOn("source", answer.source())
                     .expected(wanted)
                     .actual(answer.detail())
                     .evidence(evidence)
@@ -117,11 +126,14 @@ public final class Synchronized implements Check.OfNode<TimeState> {
                 && answer.offsetMillis().getAsDouble() > policy.time().maxOffsetMs()) {
             return fail(
                             "the clock is %s ms from %s, more than %d ms",
-                            VolatileText.of("%.1f", answer.offsetMillis().getAsDouble()),
+                            "%.1f".formatted(answer.offsetMillis().getAsDouble()),
                             answer.source(),
                             policy.time().maxOffsetMs())
+                    .comparedOn("offset-too-large", daemon)
+                    .comparedOn("source", answer.source())
+                    .comparedOn("max-offset-ms", policy.time().maxOffsetMs())
                     .expected(wanted)
-                    .actual(VolatileText.of("%.1f ms", answer.offsetMillis().getAsDouble()))
+                    .actual("%.1f ms".formatted(answer.offsetMillis().getAsDouble()))
                     .evidence(evidence)
                     .advice("let it slew and scan again; on a cluster never step the clock of a running node");
         }
@@ -131,8 +143,8 @@ public final class Synchronized implements Check.OfNode<TimeState> {
                 answer.source(),
                 answer.offsetMillis().isPresent()
                         ? ", %s ms off"
-                                .formatted(VolatileText.of(
-                                        "%.1f", answer.offsetMillis().getAsDouble()))
+                                .formatted(
+                                        "%.1f".formatted(answer.offsetMillis().getAsDouble()))
                         : "; it does not tell its offset");
     }
 }

@@ -7,7 +7,6 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
-import holdfast.text.VolatileText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +44,7 @@ record TimeState(
      * @param source the source's name or address
      * @param detail what is wrong, or how it is known
      */
-    record Answer(boolean synchronised, OptionalDouble offsetMillis, String source, String detail) {}
+    record Answer(String state, boolean synchronised, OptionalDouble offsetMillis, String source, String detail) {}
 
     /**
      * chrony as a package, whether its daemon runs or not.
@@ -193,12 +192,17 @@ record TimeState(
         String reference = fields[0].toUpperCase(Locale.ROOT);
         String source = fields[1].isEmpty() ? reference : fields[1];
         if (fields[13].equals("Not synchronised") || reference.equals("00000000")) {
-            return Reading.known(new Answer(false, OptionalDouble.empty(), "", "chrony says: Not synchronised"));
+            return Reading.known(
+                    new Answer("unsynchronized", false, OptionalDouble.empty(), "", "chrony says: Not synchronised"));
         }
         // 127.127.1.1 is chrony's own clock ("local" directive): it follows nobody.
         if (reference.equals("7F7F0101")) {
             return Reading.known(new Answer(
-                    false, OptionalDouble.empty(), "", "chrony follows only its own local clock (7F7F0101)"));
+                    "local-clock",
+                    false,
+                    OptionalDouble.empty(),
+                    "",
+                    "chrony follows only its own local clock (7F7F0101)"));
         }
         Sections.Section sources = sections.section("chrony-sources").orElse(new Sections.Section("", 1));
         if (!sources.ok()) {
@@ -206,19 +210,20 @@ record TimeState(
         }
         boolean selected = sources.text().lines().anyMatch(line -> line.matches("[\\^=#],\\*,.*"));
         if (!selected) {
-            return Reading.known(
-                    new Answer(false, OptionalDouble.of(offset), source, "chrony has selected none of its sources"));
+            return Reading.known(new Answer(
+                    "no-source", false, OptionalDouble.of(offset), source, "chrony has selected none of its sources"));
         }
         double age = now - Double.parseDouble(fields[3]);
         double interval = Double.parseDouble(fields[12]);
         if (age > Math.max(3600, 4 * interval)) {
             return Reading.known(new Answer(
+                    "stale",
                     false,
                     OptionalDouble.of(offset),
                     source,
                     "chrony's last update from %s is %.0f minutes old".formatted(source, age / 60)));
         }
-        return Reading.known(new Answer(true, OptionalDouble.of(offset), source, "chronyc tracking"));
+        return Reading.known(new Answer("synchronized", true, OptionalDouble.of(offset), source, "chronyc tracking"));
     }
 
     /** timedatectl show-timesync: the last packet from the server tells the offset only indirectly. */
@@ -234,11 +239,19 @@ record TimeState(
                 .equals(Optional.of("yes"));
         if (server.isEmpty() || message.isEmpty()) {
             return Reading.known(new Answer(
-                    false, OptionalDouble.empty(), server, "systemd-timesyncd has no answer from any server"));
+                    "no-response",
+                    false,
+                    OptionalDouble.empty(),
+                    server,
+                    "systemd-timesyncd has no answer from any server"));
         }
         if (!synced) {
             return Reading.known(new Answer(
-                    false, OptionalDouble.empty(), server, "the kernel says that the clock is not synchronised"));
+                    "unsynchronized",
+                    false,
+                    OptionalDouble.empty(),
+                    server,
+                    "the kernel says that the clock is not synchronised"));
         }
         // The kernel's flag and the last message stay when the server is gone.
         double now = sections.section("now")
@@ -249,17 +262,23 @@ record TimeState(
                 .map(answer -> Double.parseDouble(answer.text().strip()));
         if (answered.isEmpty()) {
             return Reading.known(new Answer(
-                    false, OptionalDouble.empty(), server, "systemd-timesyncd has not synchronised since it started"));
+                    "never-synchronized",
+                    false,
+                    OptionalDouble.empty(),
+                    server,
+                    "systemd-timesyncd has not synchronised since it started"));
         }
         if (now - answered.get() > TIMESYNCD_SILENT_SECONDS) {
             return Reading.known(new Answer(
+                    "stale",
                     false,
                     OptionalDouble.empty(),
                     server,
                     "the last synchronisation with %s was %s minutes ago"
-                            .formatted(server, VolatileText.of("%.0f", (now - answered.get()) / 60))));
+                            .formatted(server, "%.0f".formatted((now - answered.get()) / 60))));
         }
-        return Reading.known(new Answer(true, OptionalDouble.empty(), server, "timedatectl show-timesync"));
+        return Reading.known(
+                new Answer("synchronized", true, OptionalDouble.empty(), server, "timedatectl show-timesync"));
     }
 
     /** Three times the longest interval between two questions: PollIntervalMaxSec is 2048 s (timesyncd.conf(5)). */
@@ -287,12 +306,16 @@ record TimeState(
                 : OptionalDouble.empty();
         if (!variables.text().contains("leap_none") && !variables.text().contains("leap=00")) {
             return Reading.known(new Answer(
-                    false, OptionalDouble.empty(), "", "ntpd says that its clock is not synchronised (leap alarm)"));
+                    "unsynchronized",
+                    false,
+                    OptionalDouble.empty(),
+                    "",
+                    "ntpd says that its clock is not synchronised (leap alarm)"));
         }
         if (peer.isEmpty() || peer.get().startsWith("127.127.1.") || peer.get().startsWith("LOCAL")) {
-            return Reading.known(new Answer(false, millis, "", "ntpd has selected no peer"));
+            return Reading.known(new Answer("no-source", false, millis, "", "ntpd has selected no peer"));
         }
-        return Reading.known(new Answer(true, millis, peer.get(), "ntpq -c rv"));
+        return Reading.known(new Answer("synchronized", true, millis, peer.get(), "ntpq -c rv"));
     }
 
     private static final Pattern OPENNTPD_OFFSET = Pattern.compile("clock offset is ([-+]?\\d+(?:\\.\\d+)?)ms");
@@ -306,13 +329,15 @@ record TimeState(
         Matcher offset = OPENNTPD_OFFSET.matcher(section.text());
         return section.text().contains("clock synced")
                 ? Reading.known(new Answer(
+                        "synchronized",
                         true,
                         offset.find()
                                 ? OptionalDouble.of(Math.abs(Double.parseDouble(offset.group(1))))
                                 : OptionalDouble.empty(),
                         "its peers",
                         "ntpctl -s status"))
-                : Reading.known(new Answer(false, OptionalDouble.empty(), "", "openntpd says: clock unsynced"));
+                : Reading.known(new Answer(
+                        "unsynchronized", false, OptionalDouble.empty(), "", "openntpd says: clock unsynced"));
     }
 
     private static Reading<Answer> unanswered(String tool, Sections.Section section) {

@@ -68,7 +68,10 @@ final class ExpiryTest {
 
     @Test
     void whatNobodyRenewsComesBeforeWhatIsRenewedSooner() {
-        on(node().node(Pem.node(in(14))).custom(Pem.node(in(20)))).fails("pveproxy-ssl.pem expires in 20 days");
+        on(node().node(Pem.node(in(14))).custom(Pem.node(in(20))))
+                .fails("pveproxy-ssl.pem expires in 20 days")
+                .differsAfter(
+                        node().node(Pem.node(in(14))).custom(Pem.node(in(21))).source());
     }
 
     @Test

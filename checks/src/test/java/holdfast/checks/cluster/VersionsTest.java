@@ -46,7 +46,9 @@ final class VersionsTest {
                         with("8.4.21", "9.2.0-7"),
                         with("9.0.3", "10.0.2-4"),
                         new FakeSource().silent("node.facts", "it was not answered"))
-                .fails("cannot move to pve1");
+                .fails("cannot move to pve1")
+                .isTheSameAfter(with("8.4.22", "9.2.1-1"), with("9.0.3", "10.0.2-4"))
+                .differsAfter(with("9.0.3", "10.0.2-4"), with("8.4.21", "9.2.0-7"));
     }
 
     @Test

@@ -86,6 +86,10 @@ final class BootsTest {
     void aPinThatNeverReachedTheBootPartitionIsWrittenThere() {
         on(node().with("pinned", OLD).partitions("1111-AAAA").partition("1111-AAAA", NEW, OLD))
                 .fails("the boot partition 1111-AAAA starts proxmox-*, not the kernel " + OLD)
+                .differsAfter(node().with("pinned", OLD)
+                        .partitions("2222-BBBB")
+                        .partition("2222-BBBB", NEW, OLD)
+                        .source())
                 .mendedBy(steps -> assertThat(steps.changes()).hasSize(1));
         on(node().starting("proxmox-" + OLD + ".conf").partitions("1111-AAAA").partition("1111-AAAA", NEW, OLD))
                 .fails("starts proxmox-" + OLD + ".conf, not the kernel " + NEW);

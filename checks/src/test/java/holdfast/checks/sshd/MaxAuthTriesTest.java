@@ -33,6 +33,23 @@ final class MaxAuthTriesTest {
     }
 
     @Test
+    void fingerprintDependsOnTheValueButNotOnTheLineNumber() {
+        on(allowing("20", 81))
+                .fails("20")
+                .isTheSameAfter(allowing("20", 95).source())
+                .differsAfter(allowing("30", 81).source());
+    }
+
+    private static SshdNode allowing(String tries, int line) {
+        return new SshdNode()
+                .matched("10.9.0.7")
+                .says("root", "10.9.0.7", "maxauthtries", tries)
+                .line(MAIN, line - 1, "Match Address 10.9.0.0/16")
+                .line(MAIN, line, "MaxAuthTries " + tries)
+                .end(MAIN);
+    }
+
+    @Test
     void moreThanThePolicyAllowsFailsAndADropInSaysIt() {
         on(new SshdNode().end(MAIN))
                 .under("sshd: { max_auth_tries: 4 }")

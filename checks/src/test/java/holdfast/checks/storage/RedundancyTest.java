@@ -126,6 +126,8 @@ final class RedundancyTest {
         bench.failsAs(Severity.MEDIUM, "and is being rebuilt: 8.5%");
         with("md", filled.replace("8.5%", "42.0%"));
         bench.isTheSameAfter(source());
+        with("md", filled.replace("md0", "md7"));
+        bench.differsAfter(source());
     }
 
     @Test

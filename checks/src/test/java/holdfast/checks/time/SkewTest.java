@@ -26,7 +26,9 @@ final class SkewTest {
         bench(new Skew(), at(0, 10), at(700, 10), at(100, 5))
                 .fails("the clocks of pve1 and pve2 are 700 ms apart (measured to ±20 ms), more than 500 ms")
                 .showing("pve2: +700 ms ± 10 ms against this machine")
-                .advising("never step a running member");
+                .advising("never step a running member")
+                .isTheSameAfter(at(0, 10), at(900, 20), at(100, 5))
+                .differsAfter(at(0, 10), at(100, 10), at(700, 5));
     }
 
     @Test
