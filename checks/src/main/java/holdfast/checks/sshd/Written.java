@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The lines of sshd's files that matter, in reading order: they explain a verdict, they do not make one.
+ * The relevant lines of sshd's files, in reading order. They explain a result, but do not determine it.
  *
- * @param main the file that sshd begins with
- * @param lines every setting with the Match block it stands in
- * @param include where the main file reads its drop-ins; empty when it does not
+ * @param main the first file that sshd reads
+ * @param lines every setting, with its Match block
+ * @param include the line of the main file that includes the drop-ins, if there is one
  * @param matches the Match lines
  */
 record Written(String main, List<Line> lines, Optional<Line> include, List<Line> matches) {
 
-    /** The criteria that the probe finds a caller for. */
+    /** The criteria for which the probe can construct a matching connection. */
     private static final Pattern CRITERIA = Pattern.compile(
             "(?i)all|invalid-user|(?:(?:user|group|host|address|localaddress|localport)[\\s=]+\\S+\\s*+)++");
 
@@ -32,7 +32,10 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
         return !matches.isEmpty();
     }
 
-    /** Match blocks with a relevant setting that sshd was not asked about, such as those for a routing domain. */
+    /**
+     * Returns the Match blocks with a relevant setting that sshd was not queried for, such as those for a routing
+     * domain.
+     */
     List<String> unrecognized() {
         return matches.stream()
                 .filter(line -> !CRITERIA.matcher(line.value()).matches())
@@ -44,7 +47,7 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
     /**
      * One setting.
      *
-     * @param match the criteria of the Match block it stands in; empty for the global part
+     * @param match the criteria of its Match block; empty for the global section
      */
     record Line(String file, int number, String keyword, String value, String match) {
         String place() {
@@ -56,7 +59,7 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
         List<Line> lines = new ArrayList<>();
         List<Line> blocks = new ArrayList<>();
         Optional<Line> include = Optional.empty();
-        // A Match block ends with the file it stands in; an Include inside one inherits its condition.
+        // A Match block ends with its file, and an Include inside a block inherits its condition.
         Deque<String> files = new ArrayDeque<>();
         Deque<String> matches = new ArrayDeque<>();
         String match = "";
@@ -67,7 +70,7 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
                 continue;
             }
             if (columns.length < 3 || !columns[1].matches("\\d{1,7}")) {
-                throw new IllegalArgumentException("not a line of sshd's configuration: " + row);
+                throw new IllegalArgumentException("unrecognized sshd configuration line: " + row);
             }
             String file = columns[0];
             main = main.isEmpty() ? file : main;
@@ -104,10 +107,10 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
     }
 
     /**
-     * The line that made a setting what it is for a caller: the first in a Match block that applies to them, else
-     * the first in the global part (sshd_config(5): the first obtained value is used; Match overrides it).
+     * Returns the line that determines a setting for a connection: the first in an applicable Match block, otherwise
+     * the first in the global section (sshd_config(5): the first obtained value is used; Match overrides it).
      *
-     * @param effective the value that sshd reported; a line with another value cannot have won
+     * @param effective the value that sshd reported; a line with another value cannot be the source
      */
     Optional<Line> winner(String keyword, String effective, Sshd.Caller caller) {
         List<String> keywords = keyword.equals("kbdinteractiveauthentication")
@@ -127,13 +130,13 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
                         .findFirst());
     }
 
-    /** In words: the winning line with its place, and why no drop-in comes before it. Numbers of lines are no news. */
+    /** Describes the line that determines a setting, its location, and why no drop-in precedes it. */
     String explain(String keyword, Sshd.Caller caller) {
         String effective = caller.setting(keyword);
         return winner(keyword, effective, caller)
                 .map(line -> {
                     String block = line.match().isEmpty() ? "" : " (under Match " + line.match() + ")";
-                    return "%s %s, %s%s%s"
+                    return "%s %s is set in %s%s%s"
                             .formatted(
                                     spelled(line.keyword()),
                                     line.value(),
@@ -141,8 +144,15 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
                                     block,
                                     dropIns(line));
                 })
-                .orElseGet(() -> "%s %s is sshd's default or a start option: no file sets it"
+                .orElseGet(() -> "no file sets %s, so the value %s is the default or a command-line option"
                         .formatted(spelled(keyword), effective));
+    }
+
+    /** Whether a global setting takes effect because the Include of the drop-ins is missing or comes later. */
+    private boolean precedesDropIns(Line line) {
+        return line.file().equals(main)
+                && line.match().isEmpty()
+                && include.filter(first -> first.number() < line.number()).isEmpty();
     }
 
     private String dropIns(Line winner) {
@@ -150,12 +160,12 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
             return "";
         }
         if (include.isEmpty()) {
-            return "; the Include of sshd_config.d is missing, so drop-ins have no effect";
+            return "; the Include of sshd_config.d is missing, so drop-in files have no effect";
         }
         return include.get().number() > winner.number()
-                ? "; the Include in line %s comes later, so drop-ins cannot override it"
+                ? "; the Include on line %s comes later, so drop-in files cannot override it"
                         .formatted(include.get().number())
-                : "; no drop-in overrides it";
+                : "; no drop-in file overrides it";
     }
 
     private static boolean same(String written, String effective) {
@@ -165,7 +175,7 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
                 || (value.equals("without-password") && effective.equals("prohibit-password"));
     }
 
-    /** False only where a criterion surely does not hold; groups and the like are left open. */
+    /** Returns false only if a criterion definitely does not match. Groups and other criteria are assumed to match. */
     private static boolean mayApply(String match, Sshd.Caller caller) {
         List<String> words = Globs.words(match).toList();
         for (int i = 0; i + 1 < words.size(); i += 2) {
@@ -192,14 +202,8 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
     /** What {@link #explain} describes, without line numbers. */
     FaultId sourceId(String keyword, Sshd.Caller caller) {
         return winner(keyword, caller.setting(keyword), caller)
-                .map(line -> FaultId.of(
-                        "set-in-file",
-                        line.keyword(),
-                        line.file(),
-                        line.match(),
-                        include.isPresent(),
-                        include.filter(first -> line.file().equals(main) && first.number() > line.number())
-                                .isPresent()))
+                .map(line ->
+                        FaultId.of("set-in-file", line.keyword(), line.file(), line.match(), precedesDropIns(line)))
                 .orElseGet(() -> FaultId.of("default-value", keyword));
     }
 }
