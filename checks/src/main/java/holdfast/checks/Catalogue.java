@@ -74,7 +74,7 @@ import holdfast.checks.time.Skew;
 import holdfast.checks.time.Synchronized;
 import java.util.List;
 
-/** Everything that holdfast knows to ask, in the order in which it is reported. */
+/** All checks, in the order in which they are reported. */
 public final class Catalogue {
 
     public static final List<Check<?>> ALL = List.of(

@@ -11,12 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 
-/** The page of a check, made from its class and the text beside it: for the docs and for {@code holdfast checks ID}. */
+/** Builds a check's page from its class and its Markdown file, for the docs and for {@code holdfast checks ID}. */
 public final class Pages {
 
     private Pages() {}
 
-    /** The page as Markdown. */
+    /** Returns the page as Markdown. */
     public static String text(Check<?> check) {
         return """
                 # %s
@@ -41,7 +41,7 @@ public final class Pages {
                 why(check).strip(),
                 check.probe(Policies.builtIn().base())
                         .commands()
-                        .map(command -> "- `%s`, at most %d s on the node"
+                        .map(command -> "- `%s`, with a timeout of %d s on the node"
                                 .formatted(command.name(), command.limit().toSeconds()))
                         .distinct()
                         .collect(joining("\n"))
@@ -51,12 +51,14 @@ public final class Pages {
                         .collect(joining("\n")));
     }
 
-    /** The text that stands beside the class: Why, How to fix it, When not to. */
+    /**
+     * Returns the Markdown file next to the check's class, with the sections "Why", "How to fix it" and "When not to".
+     */
     public static String why(Check<?> check) {
         String file = check.id().substring(check.id().indexOf('.') + 1).toLowerCase(Locale.ROOT) + ".md";
         try (InputStream text = check.getClass().getResourceAsStream(file)) {
             if (text == null) {
-                throw new IllegalStateException(check.id() + " has no page " + file + " beside its class");
+                throw new IllegalStateException(check.id() + " has no page " + file + " next to its class");
             }
             return new String(text.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

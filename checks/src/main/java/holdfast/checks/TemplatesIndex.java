@@ -17,10 +17,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Every template that can land on a node: where to, for which check, and with which values. */
+/** Lists every template that can be written to a node, with its destination, its check and its model. */
 public final class TemplatesIndex {
 
-    /** In the order of their names; a new template is one line here. */
+    /** Sorted by name. Each new template needs an entry here. */
     public static final List<Snippet> ALL = List.of(
             new Snippet("backup/copy.sh", DailyCopy.SCRIPT, new ClusterConfig().id(), DailyCopy.Script.class),
             new Snippet(
@@ -51,9 +51,9 @@ public final class TemplatesIndex {
     private TemplatesIndex() {}
 
     /**
-     * The templates, those of a user's directory in place of ours.
+     * Loads the templates. Those in the user's directory override the built-in ones.
      *
-     * @throws ProblemsException with every mistake in the user's directory
+     * @throws ProblemsException with all errors found in the user's directory
      */
     public static Templates load(Optional<Path> directory) {
         Templates templates = new Templates(TemplatesIndex.class.getClassLoader(), directory);

@@ -1,4 +1,4 @@
-/** What we know about a node: one class, one page and one test for each question. */
+/** The checks. Each has one class, one page and one test. */
 @NullMarked
 package holdfast.checks;
 

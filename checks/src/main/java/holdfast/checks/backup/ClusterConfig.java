@@ -24,10 +24,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A young copy of the cluster's database and of the node's own files lies somewhere else, and opens. */
+/**
+ * Checks that a recent, verified backup of the cluster database and the node's own files exists on another disk or
+ * machine.
+ */
 @CheckInfo(
-        title = "The node's configuration is copied to another disk or machine",
-        problem = "No recent copy of the node's configuration lies elsewhere",
+        title = "The node configuration is backed up to another disk or machine",
+        problem = "No recent configuration backup on another disk or machine",
         severity = Severity.MEDIUM,
         references = {
             "Proxmox VE Administration Guide, Proxmox Cluster File System (pmxcfs), Recovery",
@@ -38,10 +41,12 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
 
     record Facts(Copies copies, Instant now, Source source) {}
 
-    /** What makes the backup, and what it is made from. */
+    /** The backup script and the database that it reads. */
     record Source(Optional<Script.Installed> script, PmxcfsLog.OpenFiles database) {}
 
-    /** A copy from later than this is from a clock that was wrong, and would count as young for ever. */
+    /**
+     * A backup dated further ahead than this was made with a wrong clock, and would otherwise keep counting as recent.
+     */
     private static final Duration AHEAD = Duration.ofHours(1);
 
     @Override
@@ -55,20 +60,20 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
     @Override
     public Verdict judge(Facts facts, Policy policy) {
         if (facts.source().script().filter(Script.Installed::withdrawn).isPresent()) {
-            return fail("the backups are made by a withdrawn script and may lack recent changes")
+            return fail("backups are made by a withdrawn version of the backup script and may lack recent changes")
                     .comparedOn("withdrawn-script")
                     .expected("a backup made by the current script")
                     .actual("the withdrawn script")
                     .remedy(Remedy.refused(
-                            "the script has to be replaced first", "holdfast fix --checks backup.script"));
+                            "the backup script must be replaced first", "holdfast fix --checks backup.script"));
         }
         if (!facts.source().database().deleted().isEmpty()) {
-            return fail("no backup is current while pmxcfs writes to a deleted write-ahead log")
+            return fail("backups are out of date because pmxcfs writes to a deleted write-ahead log")
                     .comparedOn("deleted-wal")
                     .expected("a backup of the current database")
                     .actual("config.db-wal is deleted")
                     .remedy(new Remedy.Refused(
-                            "pve-cluster has to be restarted first", PmxcfsLog.RESTART, Optional.empty()));
+                            "pve-cluster must be restarted first", PmxcfsLog.RESTART, Optional.empty()));
         }
         Copies copies = facts.copies();
         if (copies.last().isEmpty()) {
@@ -88,8 +93,8 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
         if (age.compareTo(AHEAD.negated()) < 0) {
             return failed(
                     FaultId.of("future-date"),
-                    "the last copy is dated in the future: this node's clock was wrong",
-                    "a copy from a time to come",
+                    "the last configuration backup is dated in the future: the node's clock was wrong",
+                    "a backup dated in the future",
                     facts,
                     policy);
         }
@@ -97,8 +102,8 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
         if (age.toHours() >= policy.backup().maxHours()) {
             return failed(
                     FaultId.of("too-old"),
-                    "the last copy is %s old".formatted(old),
-                    "a copy that is %s old".formatted(old),
+                    "the last configuration backup is %s old".formatted(old),
+                    "a backup that is %s old".formatted(old),
                     facts,
                     policy);
         }
@@ -106,7 +111,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
             return failed(
                     FaultId.of("run-failed"),
                     "the last successful backup is %s old".formatted(old),
-                    "a failed run",
+                    "a failed backup run",
                     facts,
                     policy);
         }
@@ -114,12 +119,12 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
             return failed(
                     FaultId.of("script-untested"),
                     "the backup script has not run since it was changed",
-                    "a backup made by an earlier script",
+                    "a backup made by an earlier version of the script",
                     facts,
                     policy);
         }
         if (last.isSilent()) {
-            return unknown("the storage with the copies, %s, does not answer", where);
+            return unknown("the backup storage %s did not respond", where);
         }
         Optional<String> other = otherwise(last, policy.backup());
         if (other.isPresent()) {
@@ -139,21 +144,22 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
         if (!copies.isTimed()) {
             return failed(
                     FaultId.of("timer-disabled"),
-                    "no timer makes another copy: holdfast-backup.timer is off",
-                    "one copy, and no more",
+                    "no further backups are scheduled: holdfast-backup.timer is disabled",
+                    "a backup, but no schedule",
                     facts,
                     policy);
         }
-        return pass("copied to %s, %s ago", where, old);
+        return pass("configuration backed up to %s, %s ago", where, old);
     }
 
     private static Verdict withoutCopy(Facts facts, Policy policy) {
         Copies copies = facts.copies();
         if (!copies.trouble().isEmpty()) {
-            return failed(FaultId.of("never-succeeded"), "no copy was made yet", "none", facts, policy);
+            return failed(
+                    FaultId.of("never-succeeded"), "no configuration backup has been made yet", "none", facts, policy);
         }
         for (Copies.Job job : copies.others()) {
-            // Who names a place wants copies there, whatever else there is.
+            // If the policy names a destination, backups must go there regardless of other jobs.
             if (!job.isWithoutCluster() && policy.backup().to().isEmpty()) {
                 return unknown(
                         "another job copies files with %s (%s): verify manually that /etc/pve can be restored from it",
@@ -165,16 +171,18 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                 copies.others().stream()
                         .filter(Copies.Job::isWithoutCluster)
                         .map(job ->
-                                "%s copies /etc without /etc/pve, which is a file system of its own: users, rights and guests are not in it"
+                                "%s backs up /etc but not /etc/pve, which is a separate file system: users, permissions and guest configurations are missing"
                                         .formatted(Clean.line(job.file(), 100)))
                         .findFirst()
-                        .orElse("nothing copies this node's configuration"),
+                        .orElse("no job backs up this node's configuration"),
                 "none",
                 facts,
                 policy);
     }
 
-    /** How copies are made otherwise than the policy has it; one that names no place has nothing to say about them. */
+    /**
+     * Describes how the backup settings differ from the policy. A policy without a destination requires no settings.
+     */
     private static Optional<String> otherwise(Copies.Copy last, Policy.Backup wanted) {
         if (wanted.to().isEmpty()) {
             return Optional.empty();
@@ -183,17 +191,18 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
         Set<String> recipients =
                 wanted.recipients().stream().map(Recipient::text).collect(Collectors.toSet());
         if (!to.equals(last.to())) {
-            return Optional.of("copies go to %s, and the policy names %s".formatted(Clean.line(last.to(), 200), to));
+            return Optional.of(
+                    "backups are stored in %s, but the policy requires %s".formatted(Clean.line(last.to(), 200), to));
         }
         if (!recipients.equals(last.recipients())) {
             return Optional.of(
                     last.recipients().isEmpty()
-                            ? "copies are not encrypted, and the policy names recipients"
-                            : "copies are encrypted to other keys than those of backup.recipients");
+                            ? "backups are not encrypted, although the policy sets backup.recipients"
+                            : "the keys that backups are encrypted to do not match backup.recipients");
         }
         return last.keep().equals(Integer.toString(wanted.keep()))
                 ? Optional.empty()
-                : Optional.of("%s copies are kept, and the policy wants %d"
+                : Optional.of("%s backups are retained, but the policy requires %d"
                         .formatted(Clean.line(last.keep(), 20), wanted.keep()));
     }
 
@@ -202,14 +211,14 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
         facts.copies()
                 .last()
                 .ifPresent(last -> evidence.add(
-                        "last copy: %s/%s".formatted(Clean.line(last.to(), 200), Clean.line(last.file(), 200))));
+                        "last backup: %s/%s".formatted(Clean.line(last.to(), 200), Clean.line(last.file(), 200))));
         facts.copies()
                 .others()
                 .forEach(job -> evidence.add("%s runs %s%s"
                         .formatted(
                                 Clean.line(job.file(), 100),
                                 Clean.line(job.program(), 40),
-                                job.isWithoutCluster() ? ", without /etc/pve" : "")));
+                                job.isWithoutCluster() ? ", excluding /etc/pve" : "")));
         String trouble = Clean.line(facts.copies().trouble(), 400);
         return FaultId.addTo(
                         fail("%s%s", because, trouble.isEmpty() ? "" : "; the last run failed: " + trouble),
@@ -223,7 +232,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                                                 .map(job -> FaultId.of(
                                                         "job", job.file(), job.program(), job.isWithoutCluster()))
                                                 .toList())))
-                .expected("a copy on another disk or machine, at most %d hours old"
+                .expected("a backup on another disk or machine, at most %d hours old"
                         .formatted(policy.backup().maxHours()))
                 .actual(actual)
                 .evidence(evidence)

@@ -17,25 +17,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The copies that a node makes of its configuration.
+ * The state of a node's configuration backups.
  *
- * @param last the newest one that was opened and compared
- * @param trouble why the run after it failed; empty where it did not
- * @param isTimed whether a timer makes one each day
+ * @param last the newest verified backup
+ * @param trouble the error of the run after it; empty if there was none
+ * @param isTimed whether a timer makes a backup each day
  * @param isScriptUntested whether the script was changed after the last successful run
- * @param others what else is run by the clock and copies files
+ * @param others other scheduled jobs that copy files
  */
 record Copies(Optional<Copy> last, String trouble, boolean isTimed, boolean isScriptUntested, List<Job> others) {
 
     /**
-     * One copy.
+     * One backup.
      *
-     * @param to the directory that it was put into
-     * @param file its name there
-     * @param lost what became of it; empty where it is there, or lies on another machine, which a scan does not ask
-     * @param isSilent whether its storage does not answer, so that nobody can tell
-     * @param keep how many are kept there
-     * @param recipients whose keys open it; empty where it is not encrypted
+     * @param to the destination directory
+     * @param file its file name there
+     * @param lost what is wrong with the file; empty if it is intact or on another machine, which a scan does not query
+     * @param lossKind {@code away}, {@code gone} or {@code size}; meaningful only if {@code lost} is not empty
+     * @param isSilent whether its storage did not respond
+     * @param keep the number of backups that are retained
+     * @param recipients the keys that decrypt it; empty if it is not encrypted
      */
     record Copy(
             Instant made,
@@ -52,11 +53,11 @@ record Copies(Optional<Copy> last, String trouble, boolean isTimed, boolean isSc
     }
 
     /**
-     * Somebody else's copying.
+     * A backup job that holdfast did not set up.
      *
-     * @param file where it is told to run
-     * @param program what copies
-     * @param isWithoutCluster whether it leaves out {@code /etc/pve} for certain
+     * @param file the cron file or unit that defines it
+     * @param program the backup program
+     * @param isWithoutCluster whether it definitely excludes {@code /etc/pve}
      */
     record Job(String file, String program, boolean isWithoutCluster) {}
 
@@ -66,7 +67,8 @@ record Copies(Optional<Copy> last, String trouble, boolean isTimed, boolean isSc
             Duration.ofSeconds(15),
             output -> output.ok()
                     ? of(Sections.parse(output.stdout()).finished())
-                    : Reading.unknown("the copies of the configuration cannot be told: %s", output.complaint()));
+                    : Reading.unknown(
+                            "the state of the configuration backups could not be read: %s", output.complaint()));
 
     static final Probe<Copies> PROBE = ExpectedLines.of(
             COMMAND,
@@ -101,18 +103,23 @@ record Copies(Optional<Copy> last, String trouble, boolean isTimed, boolean isSc
 
     private static String text(Sections sections, String name) {
         return sections.section(name)
-                .orElseThrow(() -> new IllegalArgumentException(name + " was not answered"))
+                .orElseThrow(() -> new IllegalArgumentException(name + " is missing from the output"))
                 .text();
     }
 
-    /** @param found the size of the file as it is there, or {@code gone}, {@code away} where its directory is missing too, {@code silent}; empty where it lies on another machine */
+    /**
+     * Parses the record of the last backup.
+     *
+     * @param found the current size of the file; or {@code gone}, {@code away} if its directory is missing too, or
+     *     {@code silent}; empty if it is on another machine
+     */
     private static Copy copy(String text, String found) {
         Map<String, String> values = new HashMap<>();
         text.lines().map(line -> (line + " ").split(" ", 2)).forEach(pair -> values.put(pair[0], pair[1].strip()));
         String size = value(values, "size");
         String to = value(values, "to");
         if (to.startsWith("/") && found.isEmpty()) {
-            throw new IllegalArgumentException("whether %s is there was not answered".formatted(to));
+            throw new IllegalArgumentException("the node did not report whether %s exists".formatted(to));
         }
         return new Copy(
                 Instant.parse(value(values, "made")),
@@ -121,10 +128,10 @@ record Copies(Optional<Copy> last, String trouble, boolean isTimed, boolean isSc
                 found.isEmpty() || found.equals(size) || found.equals(SILENT)
                         ? ""
                         : found.equals("away")
-                                ? "is not there: the storage is not mounted"
+                                ? "is missing: the storage is not mounted"
                                 : found.equals("gone")
-                                        ? "is not there any more"
-                                        : "has %s bytes there, and had %s".formatted(found, size),
+                                        ? "no longer exists"
+                                        : "has %s bytes instead of the original %s".formatted(found, size),
                 found.matches("away|gone") ? found : "size",
                 found.equals(SILENT),
                 value(values, "keep"),
@@ -136,7 +143,7 @@ record Copies(Optional<Copy> last, String trouble, boolean isTimed, boolean isSc
     private static String value(Map<String, String> values, String name) {
         String value = values.get(name);
         if (value == null) {
-            throw new IllegalArgumentException("the last copy is told without its " + name);
+            throw new IllegalArgumentException("the record of the last backup lacks the field " + name);
         }
         return value;
     }

@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What is known about the backups of one guest.
+ * The backup status of one guest.
  *
- * @param away the newest one on another machine
- * @param near the newest one on the guest's own node
- * @param doubt why there may be a newer one on another machine
+ * @param away the newest backup on another machine
+ * @param near the newest backup on the guest's own node
+ * @param doubt why a newer backup on another machine may exist
  * @param defects listed backups that do not count
  */
 record Coverage(
@@ -44,7 +44,11 @@ record Coverage(
 
     private record Found(View view, Instant time) {}
 
-    /** @param unread why a member or storage could not be read */
+    /**
+     * Determines the backup status of each guest.
+     *
+     * @param unread why a member or storage could not be read
+     */
     static List<Coverage> of(List<Guest> guests, List<Facts> read, Instant oldest, Optional<String> unread) {
         // Only the member that hosts a server may be able to recognize it, so its report applies to all.
         Map<String, Set<String>> hosts = new HashMap<>();
@@ -95,7 +99,7 @@ record Coverage(
         return all;
     }
 
-    /** Equal for all views of one server. */
+    /** Returns a key that is equal for all views of one server. */
     private static String place(View view) {
         Storage storage = view.storage();
         return storage.server().equals("-") || storage.server().matches("127\\..*|::1|localhost")
@@ -103,7 +107,7 @@ record Coverage(
                 : storage.server();
     }
 
-    /** The members whose loss destroys the storage, as far as this member knows. */
+    /** Returns the members whose loss would destroy the storage, as far as this member knows. */
     private static Set<String> hosts(View view) {
         Facts facts = view.member();
         Storage storage = view.storage();

@@ -8,7 +8,7 @@ import holdfast.text.Recipient;
 import java.time.Duration;
 import java.util.List;
 
-/** Has a node copy its configuration once a day, by a script of its own; the first copy is the proof. */
+/** The fix that installs a script to back up a node's configuration once a day. The first backup verifies it. */
 public final class DailyCopy {
 
     public static final String SCRIPT = "/etc/holdfast/backup.sh";
@@ -18,8 +18,8 @@ public final class DailyCopy {
     private static final String LINK = "/etc/systemd/system/timers.target.wants/holdfast-backup.timer";
 
     /**
-     * Whether the first copy went well the check tells afterwards, with the reason: on the way back to an earlier script whatever
-     * is wrong with its target keeps nobody from it.
+     * Ignores the result of the first backup: the check reports it afterwards, with the reason. This also keeps a
+     * broken destination from blocking a rollback to an earlier script.
      */
     private static final String RELOAD = """
             if [ -e @TIMER@ ]; then
@@ -34,13 +34,15 @@ public final class DailyCopy {
                 systemctl daemon-reload
             fi""".replace("@TIMER@", TIMER).replace("@LINK@", LINK);
 
-    /** For a copy that takes longer than the reload waits. */
+    /** Allows for a backup that takes longer than the reload waits. */
     private static final Duration SETTLE = Duration.ofSeconds(40);
 
     /**
-     * @param target where copies go
-     * @param keep how many stay there
-     * @param recipients whose keys open them
+     * The model of the script template.
+     *
+     * @param target the backup destination
+     * @param keep the number of backups to retain
+     * @param recipients the keys that decrypt the backups
      */
     public record Script(BackupTarget target, int keep, List<Recipient> recipients) {
         public Script {
@@ -48,10 +50,14 @@ public final class DailyCopy {
         }
     }
 
-    /** @param target where copies go */
+    /**
+     * The model of the service template.
+     *
+     * @param target the backup destination
+     */
     public record Service(BackupTarget target) {}
 
-    /** The timer's text is always the same. */
+    /** The model of the timer template, which has no variables. */
     public record Timer() {}
 
     private DailyCopy() {}
@@ -60,26 +66,31 @@ public final class DailyCopy {
     static Remedy replacement(Script settings) {
         return Remedy.steps(
                         new Change.WriteFile(SCRIPT, "backup/copy.sh", settings),
-                        new Change.Validate("sh -n " + SCRIPT, "the script that copies"))
+                        new Change.Validate("sh -n " + SCRIPT, "the backup script"))
                 .advising(List.of("replace the script: holdfast fix --checks backup.script"))
-                .noting("the old script is never restored, neither by a rollback nor by undo")
-                .noting("afterwards, restart pve-cluster where backup.pmxcfs-log fails");
+                .noting("neither a rollback nor undo restores the old script")
+                .noting("afterwards, restart pve-cluster on each node where backup.pmxcfs-log fails");
     }
 
-    /** @param former where copies went until now; empty for nowhere */
+    /**
+     * Returns the fix that sets up daily backups.
+     *
+     * @param former the previous destination; empty if there was none
+     */
     static Remedy remedy(Policy.Backup backup, String former) {
         if (backup.to().isEmpty()) {
             return Remedy.refused(
-                    "the policy does not say where copies go",
+                    "the policy sets no backup destination",
                     BackupTarget.parse(former).isPresent()
-                            ? "say in the policy that copies go on going there: backup: { to: '%s' }".formatted(former)
-                            : "name another disk or machine in the policy: backup: { to: 'root@backup.example.com:/srv/pve' }",
-                    "then let holdfast set it up: holdfast fix --checks backup.cluster-config");
+                            ? "to keep the current destination, add it to the policy: backup: { to: '%s' }"
+                                    .formatted(former)
+                            : "set a destination on another disk or machine in the policy: backup: { to: 'root@backup.example.com:/srv/pve' }",
+                    "then set up the backup: holdfast fix --checks backup.cluster-config");
         }
         if (backup.recipients().stream().map(Recipient::isOfAge).distinct().count() > 1) {
             return Remedy.refused(
-                    "backup.recipients has keys of age and of gpg, and no program encrypts to both",
-                    "take keys of one kind");
+                    "backup.recipients contains both age and gpg keys, which cannot be combined",
+                    "use either age keys or gpg keys");
         }
         BackupTarget target = backup.to().get();
         Remedy.Steps steps = Remedy.steps(
@@ -87,21 +98,21 @@ public final class DailyCopy {
                                 SCRIPT, "backup/copy.sh", new Script(target, backup.keep(), backup.recipients())),
                         new Change.WriteFile(SERVICE, "backup/holdfast-backup.service", new Service(target)),
                         new Change.WriteFile(TIMER, "backup/holdfast-backup.timer", new Timer()),
-                        new Change.Validate("sh -n " + SCRIPT, "the script that copies"),
-                        new Change.Reload(RELOAD, "make a first copy, and one each day"))
+                        new Change.Validate("sh -n " + SCRIPT, "the backup script"),
+                        new Change.Reload(RELOAD, "make the first backup and schedule a daily one"))
                 .settlingWithin(SETTLE)
                 .advising(
                         List.of(
-                                "let holdfast set up the copies, with a service and a timer: holdfast fix --checks backup.cluster-config"))
-                .noting("an undo takes away the script and its timer, and keeps the copies");
+                                "set up daily backups with a systemd service and timer: holdfast fix --checks backup.cluster-config"))
+                .noting("undo removes the script and its timer, but retains the backups");
         if (target.isRemote()) {
             steps = steps.noting(
-                    "root of each node has to get in there without a password, and to know the host's key: ssh-copy-id %s",
+                    "root on each node must trust the destination's host key and be able to log in there without a password: ssh-copy-id %s",
                     target.text().substring(0, target.text().indexOf(':')));
         }
         return backup.recipients().isEmpty()
                 ? steps.noting(
-                        "copies hold private keys and passwords, and are not encrypted: backup.recipients is empty")
+                        "backups contain private keys and passwords, and are not encrypted because backup.recipients is empty")
                 : steps;
     }
 }

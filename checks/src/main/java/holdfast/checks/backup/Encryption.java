@@ -29,7 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Off-site backups are encrypted, and can still be decrypted after the loss of the cluster. */
+/** Checks that off-site backups are encrypted, and can still be decrypted after the loss of the cluster. */
 @CheckInfo(
         title = "Off-site guest backups are encrypted, with a master key or a declared key copy",
         problem = "Off-site guest backups are not encrypted, or their key has no copy",
@@ -41,7 +41,7 @@ import java.util.stream.Stream;
         })
 public final class Encryption implements Check.OfCluster<StoredBackups> {
 
-    /** What nobody reaches from outside (IANA's special-purpose address registries). */
+    /** Networks that are not reachable from the internet (IANA's special-purpose address registries). */
     private static final List<Cidr> PRIVATE = Stream.of(
                     "10.0.0.0/8",
                     "100.64.0.0/10",
@@ -66,7 +66,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
         return true;
     }
 
-    /** One thing that is wrong with a storage. */
+    /** A fault of one storage. */
     private record Fault(FaultId id, Severity severity, String words, String storage, List<String> steps) {}
 
     @Override
@@ -92,7 +92,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
             }
         }
         if (storages.isEmpty() && !unread.isEmpty()) {
-            return unknown("where backups are kept could not be read: %s", unread.getFirst());
+            return unknown("the backup storages could not be read: %s", unread.getFirst());
         }
         List<Storage> outside = storages.values().stream()
                 .filter(storage -> policy.backup().offsite().contains(storage.name()) || isPublic(storage.server()))
@@ -113,7 +113,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
         }
         if (outside.isEmpty() && !policy.backup().offsite().isEmpty()) {
             return notApplicable(
-                    "backup.offsite in the policy names %s, and no storage for backups here is called so",
+                    "backup.offsite in the policy lists %s, but no such backup storage exists",
                     String.join(", ", policy.backup().offsite()));
         }
         if (outside.isEmpty()) {
@@ -136,8 +136,9 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                 .findFirst();
         return unheard.isPresent()
                 ? unknown(
-                        "whether the backups on %s are encrypted is not known: %s",
-                        unheard.get(), Clean.line(silent.getOrDefault(unheard.get(), "they were not listed"), 300))
+                        "cannot determine whether the backups on %s are encrypted: %s",
+                        unheard.get(),
+                        Clean.line(silent.getOrDefault(unheard.get(), "the backups could not be listed"), 300))
                 : pass(
                         "the backups on %s are encrypted, and each key has a master key or is listed in backup.kept_keys",
                         String.join(", ", outside.stream().map(Storage::name).toList()));
@@ -145,7 +146,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
 
     private static Verdict unresolved(Storage storage) {
         return unknown(
-                "whether %s is off-site is not known: its server %s does not resolve",
+                "cannot determine whether storage %s is off-site: its server name %s does not resolve",
                 storage.name(), storage.server());
     }
 
@@ -158,23 +159,25 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
     private static Optional<Fault> fault(Storage storage, boolean hasPlain, boolean hasEncrypted, Policy policy) {
         String name = storage.name();
         if (!storage.type().equals("pbs")) {
-            return Optional.of(new Fault(
-                    FaultId.of("unencrypted-type", name, storage.type()),
-                    Severity.MEDIUM,
-                    "the backups on %s (%s) can be read by whoever has them: only a Proxmox Backup Server gets encrypted ones"
-                            .formatted(name, storage.type()),
-                    name,
-                    List.of("keep them on a Proxmox Backup Server, or on an encrypted file system of your own")));
+            return Optional.of(
+                    new Fault(
+                            FaultId.of("unencrypted-type", name, storage.type()),
+                            Severity.MEDIUM,
+                            "the backups on %s (%s) are not encrypted: Proxmox VE only encrypts backups to a Proxmox Backup Server"
+                                    .formatted(name, storage.type()),
+                            name,
+                            List.of(
+                                    "store the backups on a Proxmox Backup Server, or on an encrypted file system that you control")));
         }
         if (!storage.encrypts() && hasEncrypted) {
             return Optional.of(new Fault(
                     FaultId.of("key-missing", name),
                     Severity.MEDIUM,
-                    "%s holds encrypted backups, but has no key: they cannot be restored here, and new ones are not encrypted"
+                    "storage %s contains encrypted backups but has no key: they cannot be restored here, and new backups are not encrypted"
                             .formatted(name),
                     name,
                     List.of(
-                            "install the key that these backups were made with; a new key does not open them: pvesm set %s --encryption-key KEY_FILE"
+                            "install the original key, because a new one cannot decrypt these backups: pvesm set %s --encryption-key KEY_FILE"
                                     .formatted(name))));
         }
         if (!storage.encrypts()) {
@@ -193,8 +196,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
             return Optional.of(new Fault(
                     FaultId.of("no-key-copy", name),
                     Severity.MEDIUM,
-                    "the key of the backups on %s is in the cluster, and nobody says that it is anywhere else"
-                            .formatted(name),
+                    "the encryption key of storage %s has no known copy outside the cluster".formatted(name),
                     name,
                     storage.key().equals("1")
                             ? List.of(
@@ -205,21 +207,24 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                                             .formatted(name))
                             : List.of(
                                     paper(name),
-                                    "then say so in the policy: backup: { kept_keys: ['%s'] }"
+                                    "then declare the copy in the policy: backup: { kept_keys: ['%s'] }"
                                             .formatted(storage.key()))));
         }
         return hasPlain
-                ? Optional.of(new Fault(
-                        FaultId.of("unencrypted-backups", name),
-                        Severity.LOW,
-                        "%s has guests whose newest backup is not encrypted, though there is a key".formatted(name),
-                        name,
-                        List.of("they were made before there was a key: make new ones, and prune those")))
+                ? Optional.of(
+                        new Fault(
+                                FaultId.of("unencrypted-backups", name),
+                                Severity.LOW,
+                                "storage %s has an encryption key, but the newest backup of some guests is not encrypted"
+                                        .formatted(name),
+                                name,
+                                List.of(
+                                        "back up these guests again, then prune the backups that were made before the key was added")))
                 : Optional.empty();
     }
 
     private static String paper(String storage) {
-        return "print the key, and keep it outside of the cluster: proxmox-backup-client key paperkey %s --output-format text"
+        return "print the key and store it outside the cluster: proxmox-backup-client key paperkey %s --output-format text"
                 .formatted(keyFile(storage));
     }
 
@@ -227,7 +232,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
         return "/etc/pve/priv/storage/%s.enc".formatted(storage);
     }
 
-    /** Proxmox shows the first eight bytes of a fingerprint, or all of it. */
+    /** Proxmox VE shows either the first eight bytes of a fingerprint or all of it. */
     private static boolean isKept(String key, List<String> kept) {
         String wanted = key.toLowerCase(Locale.ROOT);
         return kept.stream()
@@ -245,7 +250,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                                         "; ", faults.stream().map(Fault::words).toList())),
                         faults.stream().map(Fault::id))
                 .severity(worst)
-                .expected("encrypted backups, and their key outside of the cluster, too")
+                .expected("encrypted backups, with a copy of the key outside the cluster")
                 .actual(String.join("; ", faults.stream().map(Fault::words).toList()))
                 .advice(faults.getFirst().steps().toArray(String[]::new));
     }

@@ -31,7 +31,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** For every guest, a storage on another machine lists a recent backup, and no disk is left out by accident. */
+/**
+ * Checks that a storage on another machine lists a recent backup of every guest, and that no disk is excluded by
+ * accident.
+ */
 @CheckInfo(
         title = "Every guest has a recent backup on another machine",
         problem = "Guests have no recent, complete backup on another machine",
@@ -45,13 +48,15 @@ import java.util.stream.Stream;
 public final class Guests implements Check.OfCluster<Guests.Facts> {
 
     /**
-     * @param stored what this node can see
-     * @param addresses the members' names and addresses, by name: a storage there is on no other machine than its guests
+     * What one member reports.
+     *
+     * @param stored the backups that this node can see
+     * @param addresses each member's names and addresses, to recognize a storage that is on the same machine as a guest
      */
     record Facts(
             String node, Map<String, Set<String>> addresses, List<Guest> guests, StoredBackups stored, Instant now) {}
 
-    /** So many guests are named in a sentence. */
+    /** The maximum number of guests that a message lists. */
     private static final int NAMED = 6;
 
     @Override
@@ -115,7 +120,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         if (guests.isEmpty()) {
             return read.getFirst().guests().isEmpty()
                     ? notApplicable("there are no guests")
-                    : notApplicable("the policy asks for no guest's backup");
+                    : notApplicable("the policy exempts all guests from backups");
         }
         for (Facts facts : read) {
             new TreeMap<>(facts.stored().silent())
@@ -139,7 +144,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         }
         if (!without.isEmpty()) {
             return unknown(
-                    "whether %s a recent backup is not known: %s",
+                    "cannot determine whether %s a recent backup: %s",
                     names(without) + Plural.of(without.size(), " has", " have"),
                     Clean.line(without.getFirst().doubt().orElse(""), 300));
         }
@@ -151,14 +156,14 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                 .flatMap(one -> one.excluded().stream().map(disk -> one.guest().serviceId() + " " + disk.disk()))
                 .toList();
         return pass(
-                "%s of the last %d days on another machine%s%s",
-                covered == 1 ? "the guest has a backup" : "each of %d guests has a backup".formatted(covered),
+                "%s from the last %d days on another machine%s%s",
+                covered == 1 ? "the guest has a backup" : "all %d guests have a backup".formatted(covered),
                 days,
-                lacking.isEmpty() ? "" : "; %d more are younger than that".formatted(lacking.size()),
+                lacking.isEmpty() ? "" : "; new guests that need none yet: %d".formatted(lacking.size()),
                 excluded.isEmpty() ? "" : "; data disks excluded by backup=0: " + Plural.list(excluded, NAMED));
     }
 
-    /** Whether it was created since then, or after the backups were listed. */
+    /** Whether the guest was created after {@code oldest}, or after the backups were listed. */
     private static boolean isYoung(Guest guest, List<Facts> read, Instant oldest) {
         return read.stream().allMatch(facts -> !facts.stored().known().contains(guest.id()))
                 || read.stream()
@@ -177,19 +182,19 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                     .allMatch(one -> one.near()
                             .filter(now.minus(Duration.ofDays(days))::isBefore)
                             .isPresent());
-            messages.add("%s of %d guests %s no backup of the last %d days%s: %s"
+            messages.add("%s of %d guests %s no backup from the last %d days%s: %s"
                     .formatted(
                             without.size(),
                             guests,
                             Plural.of(without.size(), "has", "have"),
                             days,
-                            allNear ? " but on the machine that they run on" : " on another machine",
+                            allNear ? ", except on the same node" : " on another machine",
                             names(without)));
             without.forEach(one -> evidence.add(evidence(one, now)));
             Set<String> nodes =
                     without.stream().map(one -> one.guest().node()).collect(Collectors.toCollection(TreeSet::new));
             advice.add(
-                    "add what is missing to a backup job: in the web interface under Datacenter, Backup (guests of %s)"
+                    "add the missing guests to a backup job in the web interface, under Datacenter > Backup (guests on %s)"
                             .formatted(Clean.line(String.join(", ", nodes), 200)));
         }
         if (!partial.isEmpty()) {
@@ -207,8 +212,8 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
             advice.add(
                     "set backup=1 on these disks, or backup=0 on a mount point that needs no backup, and back up the guests again");
         }
-        advice.add("list the backups again afterwards: holdfast scan --deep");
-        advice.add("or say in the policy which guests need none: backup: { guests_without: [%d] }"
+        advice.add("then refresh the list of backups: holdfast scan --deep");
+        advice.add("or exempt guests that need no backup in the policy: backup: { guests_without: [%d] }"
                 .formatted((without.isEmpty() ? partial : without)
                         .getFirst()
                         .guest()
@@ -231,9 +236,10 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                         one.guest().serviceId(),
                         one.guest().node(),
                         one.away()
-                                .map(time -> "the newest is " + days(time, now) + " days old")
+                                .map(time -> "the newest backup is " + days(time, now) + " days old")
                                 .or(() -> one.near()
-                                        .map(time -> "only on its own machine, " + days(time, now) + " days old"))
+                                        .map(time ->
+                                                "backed up on the same node only, " + days(time, now) + " days old"))
                                 .orElse("none"),
                         one.defects().stream()
                                 .map(defect -> "; " + defect.text())

@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The running pmxcfs writes to a write-ahead log that still exists on disk. */
+/** Checks that the running pmxcfs writes to a write-ahead log that still exists on disk. */
 @CheckInfo(
         title = "The write-ahead log of pmxcfs is intact",
         problem = "pmxcfs writes to a deleted write-ahead log",
@@ -31,7 +31,11 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
 
     private static final String DELETED = " (deleted)";
 
-    /** @param names the database files that pmxcfs holds open, with the kernel's suffix on deleted ones */
+    /**
+     * The database files that pmxcfs has open.
+     *
+     * @param names their names, with the kernel's suffix on deleted ones
+     */
     record OpenFiles(List<String> names) implements Partial {
         @Override
         public List<String> unrecognized() {
@@ -62,8 +66,8 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
                     : Reading.unknown("the open files of pmxcfs could not be listed: %s", output.complaint()));
 
     static final List<String> RESTART = List.of(
-            "stop whatever opens the live config.db with SQLite: holdfast fix --checks backup.script",
-            "then, one member at a time, check that the cluster can do without it: holdfast quorum --without NODE",
+            "stop any job that opens the live config.db with SQLite: holdfast fix --checks backup.script",
+            "then, one member at a time, check that the cluster stays quorate without it: holdfast quorum --without NODE",
             "on that node: systemctl restart pve-cluster");
 
     @Override
@@ -75,7 +79,7 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
     public Verdict judge(OpenFiles open, Policy policy) {
         if (!open.deleted().isEmpty()) {
             return fail(
-                            "pmxcfs writes to deleted files (%s): a crash loses recent changes to /etc/pve, and backups lack them",
+                            "pmxcfs writes to deleted files (%s): recent changes to /etc/pve are missing from backups and would be lost in a crash",
                             String.join(", ", open.deleted()))
                     .comparedOn("deleted-file", open.deleted())
                     .expected("config.db-wal on disk")
@@ -86,7 +90,7 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
                             Optional.empty()));
         }
         return open.names().contains("config.db-wal")
-                ? pass("pmxcfs holds config.db-wal open, and the file exists")
-                : unknown("pmxcfs holds no write-ahead log open");
+                ? pass("pmxcfs has config.db-wal open, and the file exists")
+                : unknown("pmxcfs has no write-ahead log open");
     }
 }

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The installed backup script is not the withdrawn version that opens the live database. */
+/** Checks that the installed backup script is not the withdrawn version, which opens the live database. */
 @CheckInfo(
         title = "The configuration backup script is not the withdrawn version",
         problem = "The configuration backup script damages pmxcfs",
@@ -33,10 +33,14 @@ import java.util.stream.Stream;
         references = {"pve-cluster src/pmxcfs/pmxcfs.c", "sqlite.org, How To Corrupt An SQLite Database File"})
 public final class Script implements Check.OfNode<Optional<Script.Installed>> {
 
-    /** @param settings the values that the script was rendered with; empty if they are not valid */
+    /**
+     * The installed script.
+     *
+     * @param settings the values that the script was rendered with; empty if they are not valid
+     */
     record Installed(boolean withdrawn, Optional<DailyCopy.Script> settings) {}
 
-    /** Empty where no script is installed. */
+    /** Empty if no script is installed. */
     static final Probe<Optional<Installed>> PROBE = Probe.any(
             "backup.script",
             Perl.command(ScriptFile.beside(Script.class, "script.pl"), BACKUP_SCRIPT.marker()),
@@ -83,7 +87,7 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
     @Override
     public Verdict judge(Optional<Installed> installed, Policy policy) {
         if (installed.isEmpty()) {
-            return notApplicable("holdfast has installed no backup script");
+            return notApplicable("holdfast has not installed a backup script");
         }
         if (!installed.get().withdrawn()) {
             return pass("%s is not the withdrawn version", DailyCopy.SCRIPT);
@@ -97,8 +101,8 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
                         .settings()
                         .map(DailyCopy::replacement)
                         .orElseGet(() -> Remedy.refused(
-                                "the script was edited, and its target, retention or recipients are not recognized",
-                                "remove it: rm " + DailyCopy.SCRIPT,
+                                "the backup script was edited, and its destination, retention or recipients are not recognized",
+                                "remove the script: rm " + DailyCopy.SCRIPT,
                                 "set up the backup again: holdfast fix --checks backup.cluster-config")));
     }
 }

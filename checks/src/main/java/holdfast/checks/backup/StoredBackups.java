@@ -19,17 +19,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The guest backups that a node can see. Listing them starts pvesh and queries backup servers, so the result is cached for the day.
+ * The guest backups that a node can see. Listing them starts pvesh and queries backup servers, so the result is cached
+ * for the day.
  *
- * @param storages those that can hold backups
- * @param backups the newest usable one of each guest on each storage
+ * @param storages the storages that can hold backups
+ * @param backups the newest usable backup of each guest on each storage
  * @param defects listed backups that cannot restore their guest
- * @param excluded disks that vzdump leaves out
+ * @param excluded disks that vzdump skips
  * @param silent by storage, why its backups could not be listed
  * @param hosts by storage, the other member on which its server runs
- * @param unplaced by storage, its file system type, if that is known neither as local nor as remote
+ * @param unplaced by storage, its file system type, if that is not known to be local or remote
  * @param made the creation times of guests, where known
- * @param known the guests that existed when the list was made
+ * @param known the guests that existed when the backups were listed
  */
 record StoredBackups(
         List<Storage> storages,
@@ -43,10 +44,13 @@ record StoredBackups(
         Set<Integer> known) {
 
     /**
+     * A backup storage.
+     *
      * @param type such as {@code pbs} or {@code dir}
-     * @param away whether it is on another machine than the reporting node
+     * @param away whether it is on a machine other than the reporting node
      * @param server its address, or its name if that does not resolve; {@code -} without a server
-     * @param key the fingerprint of the encryption key; {@code -} without a key, {@code 1} if the fingerprint is not known
+     * @param key the fingerprint of the encryption key; {@code -} without a key, {@code 1} if the fingerprint is not
+     *     known
      * @param masterKey whether each backup contains the key, encrypted with a master key
      */
     record Storage(String name, String type, boolean away, String server, String key, boolean masterKey) {
@@ -68,8 +72,10 @@ record StoredBackups(
     }
 
     /**
-     * @param kind {@code system} for {@code backup=0} on a VM's boot disk or on all its disks, {@code data} for {@code backup=0} on
-     *     another disk, {@code default} for a container's mount point without the option
+     * A disk that vzdump skips.
+     *
+     * @param kind {@code system} for {@code backup=0} on a VM's boot disk or on all its disks, {@code data} for
+     *     {@code backup=0} on another disk, {@code default} for a container's mount point without the option
      */
     record ExcludedDisk(int guest, String disk, String kind) {
         boolean isAccepted() {

@@ -1,14 +1,15 @@
-# What the last copy of this node's configuration left behind, whether the file is still there, and who else makes copies.
-# Given: sections.pl.
+# Reads the record of the last configuration backup, checks that its file still exists, and looks for other backup jobs.
+# Requires sections.pl.
 my $state = "/var/lib/holdfast-backup";
 my $last = needed("$state/last");
 section("last", $last);
-# The script writes this file when it starts, in case it is killed. While its service runs, that is not a failure yet.
+# The backup script writes this file when it starts, in case it is killed. While its service runs, the file does not
+# indicate a failure.
 my $running = -d "/run/holdfast-backup";
 section("trouble", $running ? "" : needed("$state/trouble"));
 my ($to, $file) = $last =~ m{^to (/.*)\nfile (.*)$}m;
 if (defined $to) {
-    # A storage that hangs lets nobody go.
+    # Access to a hung storage blocks indefinitely.
     $patience = 5;
     section("file", output(sub { print -e "$to/$file" ? -s _ : -d $to ? "gone" : "away" }));
 }
@@ -16,13 +17,15 @@ section("timer", lstat("/etc/systemd/system/timers.target.wants/holdfast-backup.
 my $script = "/etc/holdfast/backup.sh";
 section("untested", $last && -e $script && (stat _)[9] > (stat "$state/last")[9] ? "yes" : "no");
 
-# Jobs of other people, where there is no copy of ours: a line of cron's, or what a timer starts, and the scripts that it names.
+# Without a holdfast backup, look for other jobs: cron entries, services that timers start, and the scripts that they
+# call.
 my $copying = "proxmox-backup-client|borg(?:matic)?|restic|kopia|duplicity|rsnapshot|rsync|rclone|scp|tar|cp|sqlite3";
 sub commands { my $text = slurp($_[0]) // ""; $text =~ s/^\s*[#;].*//mg; return $text }
 sub inside { my ($place) = @_; opendir(my $all, $place) or return; return map { "$place/$_" } sort grep { !/^\./ } readdir $all }
 my @jobs = ("/etc/crontab", map { inside($_) } "/var/spool/cron/crontabs", map { "/etc/cron.$_" } qw(d hourly daily weekly monthly));
 push @jobs, map { m{([^/]+)\.timer$} && $1 ne "holdfast-backup" ? "/etc/systemd/system/$1.service" : () } inside("/etc/systemd/system/timers.target.wants");
-# A job without the paths that cannot be the source of a configuration backup: destinations, certificates and service names.
+# Returns a job's text without the paths that cannot be the source of a configuration backup: destinations, certificates
+# and service names.
 sub sources {
     my $text = $_[0] =~ s/\\\n/ /gr;
     $text =~ s/\d?>[>&]?[ \t]*[^\s;&|]+//g;
@@ -37,7 +40,7 @@ for my $job ($last ? () : grep { -f && -s _ <= 65536 } @jobs) {
     $text .= commands($_) for grep { -f && -s _ <= 65536 && !-B _ } $text =~ m{(?<![\w.])(?!/etc/pve)/(?:etc|home|opt|root|srv|usr/local)/[\w./+-]+}g;
     my ($program) = $text =~ m{(?<![\w.-])($copying)(?![\w.-])} or next;
     my ($client) = $text =~ m{(?<![\w.-])(proxmox-backup-client|borg(?:matic)?|restic|kopia|duplicity|rsnapshot)(?![\w.-])};
-    # /etc/pve is a file system of its own, which most of them leave out unless it is named.
+    # /etc/pve is a separate file system, which most backup programs skip unless it is named explicitly.
     my $named = sources($text) =~ m{/etc/pve|pve-cluster|config\.db};
     my @archives = $text =~ m{\.pxar:(\S+)}g;
     my $without = !$named && @archives && !grep { !m{^["']?/etc/?["']?$} } @archives;

@@ -1,4 +1,4 @@
-/** What can be restored. */
+/** Checks of guest backups and configuration backups. */
 @NullMarked
 package holdfast.checks.backup;
 

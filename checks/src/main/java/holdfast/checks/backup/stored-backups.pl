@@ -1,4 +1,5 @@
-# The newest backup of each guest on each storage, as Proxmox VE lists them. Given: sections.pl, etc-pve.pl.
+# Lists the newest backup of each guest on each storage, as Proxmox VE reports them. Requires sections.pl and
+# etc-pve.pl.
 # StoredBackups.java describes the rows.
 mounted();
 my ($node) = (readlink("/etc/pve/local") // "") =~ m{^nodes/([A-Za-z0-9-]+)$} or give_up("/etc/pve/local does not name the node");
@@ -14,7 +15,7 @@ my %remote_type = map { $_ => 1 } qw(pbs nfs cifs cephfs glusterfs);
 my %remote_fs = map { $_ => 1 } qw(nfs nfs4 cifs smb3 ceph fuse.sshfs fuse.glusterfs fuse.ceph-fuse fuse.s3fs 9p lustre beegfs gfs2 ocfs2);
 my %local_fs = map { $_ => 1 } qw(ext2 ext3 ext4 xfs btrfs zfs f2fs jfs bcachefs vfat exfat ntfs3 fuseblk tmpfs ramfs overlay);
 
-# The type and options of each mount point. Of several mounts in one place, the last one counts.
+# The type and options of each mount point. If a directory has several mounts, the last one counts.
 sub mounts {
     return map { my ($where, @rest) = (split / /)[1, 2, 3]; ($where =~ s/\\(\d{3})/chr oct $1/ger => \@rest) } split /\n/, slurp("/proc/self/mounts") // "";
 }
@@ -55,7 +56,8 @@ sub local_archives {
     return map { "$directory/$_" } sort grep { /\.(?:vma|tar|tgz)(?:\.\w+)?$/ } readdir $files;
 }
 
-# The version of a guest in .vmlist changes with its configuration. Of a remote storage, only this node's own tasks show a change.
+# A guest's version in .vmlist changes with its configuration. For a remote storage, only this node's own tasks indicate
+# a change.
 my $last_task = (needed("/var/log/pve/tasks/index") =~ /^(UPID:\S*:(?:vzdump|imgdel|prunebackups):.*)/mg)[-1] // "";
 inputs(\join(" ", map { "$_ $type{$_} " . ($home{$_} eq $node ? $guests{$_} : $home{$_}) } @guests), \$last_task, "/etc/pve/storage.cfg",
     map { ("/etc/pve/priv/storage/$_.enc", \mount_of($all{$_})->[0], local_archives($all{$_})) } @names);
@@ -86,7 +88,7 @@ sub defect {
 sub newest {
     my ($name, $text) = @_;
     my $list = eval { require JSON::XS; JSON::XS->new->decode($text) } // eval { require JSON::PP; JSON::PP->new->decode($text) };
-    ref $list eq "ARRAY" or return row("silent", $name, "the list of its backups is not JSON");
+    ref $list eq "ARRAY" or return row("silent", $name, "the backup list is not valid JSON");
     my (%newest, %other);
     for (grep { ref eq "HASH" && defined $_->{vmid} } @$list) {
         my $state = !defined $_->{verification} ? "ok" : ref $_->{verification} eq "HASH" ? $_->{verification}{state} : undef;
@@ -102,21 +104,21 @@ sub newest {
     return join "", (map { row("backup", $name, $_, @{ $newest{$_} }) } sort { $a <=> $b } keys %newest), sort keys %other;
 }
 
-# In parallel, so that a storage that hangs delays no other.
+# Query the storages in parallel, so that a hung one does not delay the others.
 my @queries;
 for my $name (@names) {
-    my $child = open(my $in, "-|") // give_up("no process: $!");
+    my $child = open(my $in, "-|") // give_up("cannot fork: $!");
     if (!$child) {
         $patience = 20;
         my ($text, $status) = output("pvesh", "get", "/nodes/$node/storage/$name/content", "--content", "backup", "--output-format", "json");
         if ($status == 0) { print newest($name, $text =~ /(\[.*\])/s ? $1 : $text) }
-        else { print row("silent", $name, $status == 124 ? "it does not answer" : substr($text =~ s/[^ -~]+/ /gr, 0, 200)) }
+        else { print row("silent", $name, $status == 124 ? "the storage did not respond" : substr($text =~ s/[^ -~]+/ /gr, 0, 200)) }
         exit 0;
     }
     push @queries, $in;
 }
 
-# The disks that vzdump leaves out (qemu-server, get_backup_volumes; pve-container, mountpoint_backup_enabled).
+# The disks that vzdump skips (qemu-server, get_backup_volumes; pve-container, mountpoint_backup_enabled).
 sub excluded {
     my ($guest, $text) = @_;
     my %disks = $text =~ /^((?:ide|sata|scsi|virtio|mp)\d+):\s*(.*?)\s*$/mg;
@@ -166,7 +168,8 @@ for my $name (@names) {
     my $server = $servers{$name} // ($remote_type{ $storage->{type} } ? undef : ($options =~ /(?:^|,)addr=([0-9a-f.:]+)(?:,|$)/)[0]) // "-";
     my $host = $server =~ /^127\./ ? $node : $host{$server};
     my ($key) = ($storage->{"encryption-key"} // "") =~ /^([0-9a-fA-F:]{1,95})$/;
-    # Proxmox VE encrypts whenever the key file exists, also without the line in storage.cfg (pve-storage, PBSPlugin.pm).
+    # Proxmox VE encrypts whenever the key file exists, even without the line in storage.cfg (pve-storage,
+    # PBSPlugin.pm).
     $key //= 1 if $storage->{type} eq "pbs" && -e "/etc/pve/priv/storage/$name.enc";
     my $away = is_remote($storage) && ($host // "") ne $node;
     $rows .= row("storage", $name, $storage->{type}, $away ? "away" : "here", $server, $key // "-", $storage->{"master-pubkey"} ? 1 : 0);

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Every certificate that the node uses can be read and stays valid for longer than the policy's limits. */
+/** Checks that every certificate that the node uses is readable and stays valid beyond the policy's limits. */
 @CheckInfo(
         title = "No API or cluster CA certificate has expired or expires soon",
         problem = "A certificate has expired, expires soon or cannot be used",
@@ -37,15 +37,15 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
 
     record Facts(Certificates certificates, Instant now) {}
 
-    /** pveupdate renews once a day, at some minute between one and six. */
+    /** pveupdate renews certificates once a day, at a random time between 1:00 and 6:00. */
     private static final Duration UPDATE = Duration.ofHours(36);
 
     /**
-     * One file.
+     * One certificate file.
      *
-     * @param trouble why it is of no use; empty when it is readable
-     * @param renewed with how many days left Proxmox VE renews it by itself; empty where nobody does
-     * @param overdue from when on a renewal is missing; before that, few days left are no news
+     * @param trouble why it is unusable; empty if it is readable
+     * @param renewed the number of remaining days at which Proxmox VE renews it automatically; empty if it does not
+     * @param overdue when its renewal becomes overdue; until then, a close expiry date is not a finding
      */
     private record Held(
             String file, long daysLeft, Instant notAfter, String trouble, Optional<Integer> renewed, Instant overdue) {
@@ -60,7 +60,7 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                             "",
                             renewed,
                             renewed.map(days -> known.notAfter().minus(Duration.ofDays(days)))
-                                    // One that lives for fewer days is renewed every day.
+                                    // A certificate with a shorter lifetime is renewed every day.
                                     .map(due -> due.isBefore(known.notBefore()) ? known.notBefore() : due)
                                     .map(due -> due.plus(UPDATE))
                                     .orElse(Instant.EPOCH));
@@ -115,7 +115,7 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
         Held soonest = held.stream()
                 .min(Comparator.comparing((Held one) -> !one.fails(now, days)).thenComparing(Held::notAfter))
                 .orElseThrow();
-        String expected = "more than %d days left (fewer than %d: a warning)".formatted(failDays, warnDays);
+        String expected = "more than %d days left (a warning below %d)".formatted(failDays, warnDays);
         if (soonest.expired(now)) {
             return FaultId.addTo(
                             fail(
@@ -135,7 +135,7 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                                     soonest.daysLeft(),
                                     day(soonest.notAfter()),
                                     soonest.renewed()
-                                            .map(", and pveupdate, which renews it below %d, has not"::formatted)
+                                            .map(": pveupdate should have renewed it with %d days left"::formatted)
                                             .orElse("")),
                             ids(held, now, policy))
                     .expected(expected)
@@ -144,10 +144,10 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                     .remedy(remedy(held, facts, policy));
             return soonest.daysLeft() < failDays ? fail : fail.severity(Severity.LOW);
         }
-        return pass("the first to expire is %s, in %s days", soonest.file(), soonest.daysLeft());
+        return pass("the next certificate to expire is %s, in %s days", soonest.file(), soonest.daysLeft());
     }
 
-    /** Proxmox renews what its own CA has signed, and not what somebody put there. */
+    /** Proxmox VE renews only certificates that the cluster CA has signed. */
     private static Optional<Integer> renewedBelow(Certificates certificates) {
         return certificates.node() instanceof Reading.Known<Certificate>(var node)
                         && certificates.authority() instanceof Reading.Known<Certificate>(var authority)
@@ -156,7 +156,7 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                 : Optional.empty();
     }
 
-    /** Everything that the check fails for, or it would fail again after the fix. */
+    /** Covers every failing certificate, because the check would otherwise still fail after the fix. */
     private static Remedy remedy(List<Held> held, Facts facts, Policy policy) {
         int days =
                 Math.max(policy.certificates().failDays(), policy.certificates().warnDays());
@@ -169,7 +169,7 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
 
     private static String words(Held one) {
         return one.trouble().isEmpty()
-                ? "%s: until %s, %s days left".formatted(one.file(), day(one.notAfter()), one.daysLeft())
+                ? "%s: valid until %s, %s days left".formatted(one.file(), day(one.notAfter()), one.daysLeft())
                 : "%s: %s".formatted(one.file(), one.trouble());
     }
 

@@ -23,15 +23,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What port 8006 serves is for the names that the node is called by, and comes with what a client needs to trust it. */
+/**
+ * Checks that the certificate on port 8006 covers the node's names, and is served with the chain that a client needs to
+ * trust it.
+ */
 @CheckInfo(
-        title = "The API's certificate is for the names that the node is called by",
-        problem = "The API's certificate is for other names, or comes without its issuer's",
+        title = "The API certificate covers the node's host names",
+        problem = "The API certificate has a host name mismatch or an incomplete chain",
         severity = Severity.MEDIUM,
         tags = {"tls", "api"},
         references = {
             "RFC 6125: names in certificates",
-            "RFC 8446 4.4.2: a server sends its certificate with those that vouch for it",
+            "RFC 8446 4.4.2: a server sends its certificate with the certificate chain",
             "pve-cluster PVE/Cluster/Setup.pm: the names in a node's certificate"
         })
 public final class Names implements Check.OfNode<Names.Facts> {
@@ -42,18 +45,18 @@ public final class Names implements Check.OfNode<Names.Facts> {
             return endpoint.chain().get(0);
         }
 
-        /** Whether the cluster's CA made what is served: then it is known what is in it, and how to renew it. */
+        /** Whether the cluster CA issued the served certificate. If so, its contents and how to renew it are known. */
         boolean own() {
             return files.authority() instanceof Reading.Known<Certificate>(var authority)
                     && authority.subject().equals(served().issuer());
         }
     }
 
-    /** So many names of a certificate are shown. */
+    /** The maximum number of a certificate's names that a message lists. */
     private static final int SHOWN = 10;
 
     private static final String UPLOAD =
-            "upload one with its intermediate certificates behind it: pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1";
+            "upload a certificate with its full chain: pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1";
 
     @Override
     public Probe<Facts> probe(Policy policy) {
@@ -87,13 +90,15 @@ public final class Names implements Check.OfNode<Names.Facts> {
             return failed(facts, port, missing, alone);
         }
         if (facts.files().authority() instanceof Reading.Unknown<Certificate>(var why)) {
-            return unknown("whether the cluster's CA made the certificate on port %d cannot be told: %s", port, why);
+            return unknown("cannot determine whether the cluster CA issued the certificate on port %d: %s", port, why);
         }
         return switch (facts.files().names()) {
             case Reading.Unknown<NodeNames>(var why) -> unknown("the node's names could not be read: %s", why);
             case Reading.Known<NodeNames>(var names)
             when !facts.own() && served.names().isEmpty() ->
-                fail("port %d serves a certificate that is for no name, and the node is %s", port, called(names))
+                fail(
+                                "the certificate on port %d has no subject alternative names; the node's names are %s",
+                                port, called(names))
                         .comparedOn("no-names", port)
                         .comparedOn("certificate", served.fingerprint())
                         .severity(Severity.LOW)
@@ -101,8 +106,8 @@ public final class Names implements Check.OfNode<Names.Facts> {
                         .actual(one(served))
                         .evidence(evidence(facts))
                         .remedy(Remedy.refused(
-                                "only you know what people call this node",
-                                "if they call it by a name that is in the certificate, say so: certificates.names in the policy",
+                                "holdfast cannot determine which host names clients use for this node",
+                                "list the host names that clients use under certificates.names in the policy",
                                 UPLOAD));
             case Reading.Known<NodeNames>(var names) ->
                 pass("port %d serves a certificate for %s", port, list(served.names()));
@@ -111,14 +116,14 @@ public final class Names implements Check.OfNode<Names.Facts> {
 
     private static Verdict failed(Facts facts, int port, List<String> missing, boolean alone) {
         Certificate served = facts.served();
-        String names = "port %d serves a certificate that is not for %s".formatted(port, list(missing));
+        String names = "the certificate on port %d is not valid for %s".formatted(port, list(missing));
         String chain =
-                "no root that this node knows vouches for its issuer, %s: an intermediate certificate may be missing"
+                "its issuer %s does not chain to a root CA that this node trusts, so an intermediate certificate may be missing"
                         .formatted(served.issuer());
         String because = !alone
                 ? names
                 : missing.isEmpty()
-                        ? "port %d serves a certificate, and %s".formatted(port, chain)
+                        ? "the certificate on port %d cannot be verified: %s".formatted(port, chain)
                         : names + "; " + chain;
         Verdict.Fail fail = fail("%s", because)
                 .comparedOn("port", port)
@@ -127,16 +132,16 @@ public final class Names implements Check.OfNode<Names.Facts> {
                 .comparedOn("certificate", served.fingerprint())
                 .expected(
                         missing.isEmpty()
-                                ? "a chain of certificates up to one that clients trust"
+                                ? "a certificate chain up to a CA that clients trust"
                                 : "a certificate for " + list(missing))
-                .actual(missing.isEmpty() ? facts.endpoint().chain().size() + " served" : one(served))
+                .actual(missing.isEmpty() ? facts.endpoint().chain().size() + " in the served chain" : one(served))
                 .evidence(evidence(facts))
                 .remedy(remedy(facts, port, missing, alone));
-        // Clients may know a root that the node does not.
+        // Clients may trust a root CA that the node does not.
         return missing.isEmpty() ? fail.severity(Severity.LOW) : fail;
     }
 
-    /** What Proxmox VE writes into the certificate that it makes, as far as people can rely on it. */
+    /** Returns the missing names among those that Proxmox VE reliably writes into the node certificate. */
     private static Stream<String> ownNames(NodeNames names, Certificate served) {
         boolean reached = names.addresses().stream().anyMatch(served::isFor);
         return Stream.of(
@@ -153,13 +158,13 @@ public final class Names implements Check.OfNode<Names.Facts> {
         Optional<String> foreign = facts.endpoint().foreign();
         if (foreign.isPresent()) {
             return Remedy.refused(
-                    "port %d is held by %s, which has a certificate of its own".formatted(port, foreign.get()),
+                    "port %d is in use by %s, which has its own certificate".formatted(port, foreign.get()),
                     "see pveproxy.listening");
         }
         if (!(facts.files().served() instanceof Reading.Known<Certificate>(var disk)
                 && disk.fingerprint().equals(facts.served().fingerprint()))) {
             return Remedy.refused(
-                    "what is served is not what is in %s, and that comes first"
+                    "the served certificate differs from %s, which must be fixed first"
                             .formatted(facts.files().servedFile()),
                     "see certificate.served");
         }
@@ -168,9 +173,9 @@ public final class Names implements Check.OfNode<Names.Facts> {
         }
         if (alone) {
             return Remedy.refused(
-                    "only the CA that issued it has what is missing",
+                    "only the issuing CA can provide the missing intermediate certificate",
                     UPLOAD,
-                    "if your browsers know its root, name a file with it in the policy: certificates: { ca_file: roots.pem }");
+                    "if your clients trust its root CA, add that CA to the policy: certificates: { ca_file: roots.pem }");
         }
         if (facts.own() && facts.files().servedFile().equals("pve-ssl.pem")) {
             if (facts.files().names() instanceof Reading.Known<NodeNames>(var names)
@@ -178,16 +183,16 @@ public final class Names implements Check.OfNode<Names.Facts> {
                 return Reissue.of(List.of("pve-ssl.pem"), facts.files(), facts.now());
             }
             return Remedy.refused(
-                    "Proxmox VE's own certificate has the node's name, its domain and its address, and takes no others",
-                    "order one from ACME: pvenode config set --acme domains=NAME; pvenode acme cert order",
+                    "the certificate that Proxmox VE generates can contain only the node's name, domain and address",
+                    "order a certificate through ACME: pvenode config set --acme domains=NAME; pvenode acme cert order",
                     "or " + UPLOAD);
         }
         return facts.files().acme()
                 ? Remedy.refused(
-                        "the names are those that the node orders its certificate for, and only you know which of them the CA can reach",
-                        "add what is missing to the node's ACME domains, in the web interface under System, Certificates",
-                        "then order anew: pvenode acme cert order --force 1")
-                : Remedy.refused("a certificate from another CA is yours to order", UPLOAD);
+                        "the certificate covers the node's ACME domains, and holdfast cannot determine which other names the CA can validate",
+                        "add the missing names to the node's ACME domains in the web interface, under System > Certificates",
+                        "then order a new certificate: pvenode acme cert order --force 1")
+                : Remedy.refused("a certificate from an external CA must be ordered manually", UPLOAD);
     }
 
     private static boolean isWritten(NodeNames names, String name) {
@@ -202,9 +207,9 @@ public final class Names implements Check.OfNode<Names.Facts> {
         for (Certificate certificate : facts.endpoint().chain()) {
             lines.add("served: %s, issued by %s".formatted(certificate.subject(), certificate.issuer()));
         }
-        lines.add("it is for " + list(facts.served().names()));
+        lines.add("certificate names: " + list(facts.served().names()));
         if (facts.files().names() instanceof Reading.Known<NodeNames>(var names)) {
-            lines.add("the node is " + called(names));
+            lines.add("node names: " + called(names));
         }
         return lines;
     }
@@ -216,7 +221,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
     }
 
     private static String one(Certificate served) {
-        return "one for " + list(served.names());
+        return "a certificate for " + list(served.names());
     }
 
     private static String list(List<String> names) {

@@ -12,40 +12,42 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What Proxmox's own commands can renew on a node, and the way to have it served. */
+/** The fix that renews certificates with Proxmox VE's own commands and reloads pveproxy. */
 final class Reissue {
 
-    /** With fewer days left pveupdate signs the node's certificate anew (pve-manager, pveupdate). */
+    /** pveupdate renews the node certificate when fewer days are left (pve-manager, pveupdate). */
     static final int NODE_DAYS = 14;
 
-    /** With fewer days left it orders one from ACME. */
+    /** pveupdate renews an ACME certificate when fewer days are left. */
     static final int ACME_DAYS = 30;
 
-    /** Proxmox does not sign node certificates with a CA that ends within so many days (pve-manager, pveupdate). */
+    /**
+     * Proxmox VE does not sign node certificates with a CA that expires within this many days (pve-manager, pveupdate).
+     */
     private static final int AUTHORITY_DAYS = 14;
 
-    /** Without quorum it waits 80 s before it gives up. */
+    /** Without quorum, the command waits 80 s before it fails. */
     private static final Duration UPDATECERTS = Duration.ofSeconds(100);
 
-    /** The CA calls the node back for every name, one after the other. */
+    /** The CA validates each name in turn by connecting to the node. */
     private static final Duration ORDER = Duration.ofMinutes(3);
 
     private Reissue() {}
 
-    /** For all the files that are of no use any more, or not for much longer: all of them, or none. */
+    /** Returns the fix for the files that are unusable or expire soon. It renews either all of them or none. */
     static Remedy of(List<String> files, Certificates certificates, Instant now) {
         Optional<String> node = certificates.nodeName();
         if (node.isEmpty()) {
             return Remedy.refused(
-                    "the node's own name below /etc/pve/nodes could not be read",
-                    "look at it: readlink /etc/pve/local",
+                    "the node's name under /etc/pve/nodes could not be read",
+                    "check the link: readlink /etc/pve/local",
                     "scan again");
         }
         if (files.contains("pve-root-ca.pem")) {
             return Remedy.refused(
-                    "the cluster's CA ends, and no command renews it: every node's certificate and everybody's trust hang on it",
-                    "plan its replacement on a maintenance day; 'pvecm updatecerts' makes a new one only where there is none",
-                    "renew every member's certificate after it, and tell the clients that trust the old one");
+                    "the cluster CA must be replaced, and no command renews it: all node certificates and client trust depend on it",
+                    "plan to replace the CA in a maintenance window; 'pvecm updatecerts' creates a CA only if none exists",
+                    "then renew each member's certificate, and update the clients that trust the old CA");
         }
         String folder = "/etc/pve/nodes/" + node.get() + "/";
         List<Change> changes = new ArrayList<>();
@@ -55,15 +57,15 @@ final class Reissue {
             if (refused.isPresent()) {
                 return refused.get();
             }
-            // It writes the certificate anew, and the key where there is none. The CA's serial number moves on and
-            // must not go back: a number is given once.
+            // The command rewrites the certificate, and creates the key if it is missing. The CA's serial number
+            // increases and must not be restored, because a serial number may be used only once.
             changes.add(new Change.Run(
                     "pvecm updatecerts --force",
-                    "have the cluster's CA sign a new certificate for this node",
+                    "issue a new node certificate from the cluster CA",
                     "",
                     List.of(folder + "pve-ssl.pem", folder + "pve-ssl.key"),
                     UPDATECERTS));
-            notes.add("without quorum this waits 80 seconds and changes nothing");
+            notes.add("without quorum, the renewal waits 80 seconds and changes nothing");
         }
         if (files.contains("pveproxy-ssl.pem")) {
             Optional<Remedy> refused = customRefused(certificates);
@@ -77,7 +79,7 @@ final class Reissue {
                     List.of(folder + "pveproxy-ssl.pem", folder + "pveproxy-ssl.key"),
                     ORDER));
             notes.add(
-                    "Proxmox revokes the old certificate after the order: an undo brings back one that clients may refuse");
+                    "Proxmox VE revokes the old certificate after the order, so undo restores a certificate that clients may reject");
         }
         changes.add(ApiEndpoint.RELOAD);
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new)).settlingWithin(ApiEndpoint.SETTLE);
@@ -90,21 +92,21 @@ final class Reissue {
     private static Optional<Remedy> nodeRefused(Certificates certificates, Instant now) {
         if (!(certificates.authority() instanceof Reading.Known<Certificate>(var authority))) {
             return Optional.of(Remedy.refused(
-                    "the cluster's CA cannot be read, and without it no certificate can be signed",
-                    "look at /etc/pve/pve-root-ca.pem on the other members: it is the same file"));
+                    "the cluster CA cannot be read, so no certificate can be signed",
+                    "check /etc/pve/pve-root-ca.pem on the other members, which share this file"));
         }
         if (authority.daysLeft(now) <= AUTHORITY_DAYS) {
             return Optional.of(Remedy.refused(
-                    "the cluster's CA ends in %d days: what it signs now ends with it"
+                    "the cluster CA expires in %d days, and a certificate signed now would expire with it"
                             .formatted(authority.daysLeft(now)),
-                    "plan the CA's replacement; the node's certificate comes with it"));
+                    "plan to replace the CA, and renew the node certificate at the same time"));
         }
         if (certificates.node() instanceof Reading.Known<Certificate>(var current)
                 && !current.issuer().equals(authority.subject())) {
             return Optional.of(Remedy.refused(
-                    "pve-ssl.pem was not made by this cluster's CA but by %s: somebody put it there"
+                    "pve-ssl.pem was installed manually: its issuer is %s, not the cluster CA"
                             .formatted(current.issuer()),
-                    "a certificate of another CA belongs into pveproxy-ssl.pem: pvenode cert set CERT.pem KEY.pem",
+                    "install a certificate from another CA as pveproxy-ssl.pem instead: pvenode cert set CERT.pem KEY.pem",
                     "then, on that node: pvecm updatecerts --force; systemctl reload pveproxy"));
         }
         return Optional.empty();
@@ -113,14 +115,14 @@ final class Reissue {
     private static Optional<Remedy> customRefused(Certificates certificates) {
         if (!certificates.acme()) {
             return Optional.of(Remedy.refused(
-                    "pveproxy-ssl.pem was uploaded by somebody: this node has no ACME configuration to renew it by",
-                    "upload its successor: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1",
-                    "or go back to the cluster's own: pvenode cert delete --restart 1"));
+                    "pveproxy-ssl.pem was uploaded manually, and the node has no ACME configuration to renew it",
+                    "upload a new certificate: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1",
+                    "or revert to the certificate from the cluster CA: pvenode cert delete --restart 1"));
         }
         if (certificates.custom().orElse(certificates.node()) instanceof Reading.Unknown<Certificate>(var why)) {
             return Optional.of(Remedy.refused(
-                    "an ACME order renews a certificate that can be read, and this one cannot: " + why,
-                    "remove it and order anew: pvenode cert delete; pvenode acme cert order"));
+                    "ACME renewal requires a readable certificate: " + why,
+                    "remove the certificate and order a new one: pvenode cert delete; pvenode acme cert order"));
         }
         return Optional.empty();
     }

@@ -26,7 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A certificate from an ACME service is renewed by itself: its timer runs, and the last order ended well. */
+/** Checks that an ACME certificate is renewed automatically: the timer runs, and the last order succeeded. */
 @CheckInfo(
         title = "ACME certificate renewal is set up and not overdue",
         problem = "The ACME certificate will not be renewed",
@@ -53,24 +53,24 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
     @Override
     public Verdict judge(Facts facts, Policy policy) {
         if (facts.orders().isEmpty()) {
-            return notApplicable("this node orders no certificate from an ACME service");
+            return notApplicable("this node does not use ACME certificates");
         }
         AcmeOrders orders = facts.orders().get();
         ServiceUnit timer = orders.timer();
         if (timer.load().equals("not-found")) {
-            return fail("there is no pve-daily-update.timer, which renews certificates")
+            return fail("pve-daily-update.timer, which renews certificates, does not exist")
                     .comparedOn("timer-missing")
                     .comparedOn("issuer", issuer(facts))
                     .expected("a timer that runs pveupdate once a day")
                     .actual("no timer")
                     .evidence(evidence(facts, orders))
                     .remedy(Remedy.refused(
-                            "the timer belongs to the package pve-manager, which is damaged",
+                            "the timer is part of the pve-manager package, whose installation is damaged",
                             "apt install --reinstall pve-manager"));
         }
         if (!runs(timer)) {
             return fail(
-                            "pve-daily-update.timer is %s and %s: nothing renews the certificate%s",
+                            "pve-daily-update.timer is %s and %s, so nothing renews the certificate%s",
                             timer.active(),
                             timer.unitFile(),
                             current(facts)
@@ -84,22 +84,22 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                     .remedy(Remedy.steps(timer.start(START)));
         }
         if (facts.certificates().custom().isEmpty()) {
-            return fail("the node is to have a certificate from an ACME service, and never got one")
+            return fail("ACME is configured, but the node has never received a certificate")
                     .comparedOn("never-ordered")
                     .severity(Severity.LOW)
-                    .expected("a certificate in pveproxy-ssl.pem, which is renewed then")
-                    .actual("no certificate: Proxmox VE renews what is there, and orders no first one")
+                    .expected("a certificate in pveproxy-ssl.pem for pveupdate to renew")
+                    .actual("no certificate: Proxmox VE does not order the first one automatically")
                     .evidence(evidence(facts, orders))
                     .remedy(Remedy.refused(
-                            "a first order tells an outside service the node's names, and needs its port 80 or your DNS",
+                            "the first order discloses the node's names to an external service, and requires access to port 80 or your DNS",
                             "pvenode acme cert order"));
         }
         return switch (facts.certificates().custom().get()) {
-            case Reading.Unknown<Certificate>(var why) -> unknown("the certificate that is renewed: %s", why);
+            case Reading.Unknown<Certificate>(var why) -> unknown("the ACME certificate could not be read: %s", why);
             case Reading.Known<Certificate>(var certificate)
             when orders.last()
                     .filter(AcmeOrders.Order::failed)
-                    // Whatever came after it has mended it.
+                    // A certificate that was issued later supersedes the failed order.
                     .filter(order -> order.started().isAfter(certificate.notBefore()))
                     .isPresent() ->
                 failed(facts, certificate, orders, orders.last().get());
@@ -115,13 +115,12 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
             when isOverdue(certificate, orders, facts.now()) ->
                 notStarted(
                         FaultId.of("renewal-overdue"),
-                        "the certificate has %s days left, and has not been renewed"
-                                .formatted(days(certificate, facts)),
+                        "the certificate has %s days left and has not been renewed".formatted(days(certificate, facts)),
                         facts,
                         orders);
             case Reading.Known<Certificate>(var certificate) ->
                 pass(
-                        "pve-daily-update.timer looks every day whether the certificate has to be renewed; %s days left",
+                        "pve-daily-update.timer checks daily whether the certificate needs renewal; %s days left",
                         days(certificate, facts));
         };
     }
@@ -134,7 +133,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 : judge(facts, policy);
     }
 
-    /** The daily timer has had two days to replace a certificate that is due, and no order is running. */
+    /** Whether the daily timer has had two days to replace a certificate that is due, and no order is running. */
     private static boolean isOverdue(Certificate certificate, AcmeOrders orders, Instant now) {
         Instant earlier = now.minus(Duration.ofDays(2));
         return certificate.daysLeft(earlier) < Reissue.ACME_DAYS
@@ -153,9 +152,9 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 .actual("no renewal")
                 .evidence(evidence(facts, orders))
                 .remedy(Remedy.refused(
-                        "the ACME account and plugins need credentials that holdfast does not have",
+                        "the ACME account and plugins require credentials that holdfast does not have",
                         "find the error: journalctl -u pve-daily-update.service",
-                        "when it is fixed: pvenode acme cert renew --force 1"));
+                        "after fixing the error, renew the certificate: pvenode acme cert renew --force 1"));
     }
 
     private static boolean runs(ServiceUnit timer) {
@@ -164,22 +163,22 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
 
     private static Verdict failed(Facts facts, Certificate certificate, AcmeOrders orders, AcmeOrders.Order order) {
         Verdict.Fail fail = fail(
-                        "the certificate has %s days left, and the last order of a new one failed: %s",
+                        "the certificate has %s days left, and the last ACME order failed: %s",
                         days(certificate, facts), order.ended())
                 .comparedOn("order-failed")
                 .comparedOn("issuer", certificate.issuer())
-                .expected("an order that ends with OK")
+                .expected("a successful order")
                 .actual("an error")
                 .evidence(evidence(facts, orders))
                 .remedy(Remedy.refused(
-                        "what keeps the ACME service from signing has to be found out first",
-                        "read what it said: pvenode task log " + Shell.quote(order.id()),
-                        "when that is mended: pvenode acme cert renew --force 1"));
-        // Before that day the failure was of an order that a person made.
+                        "the cause of the failed ACME order must be found first",
+                        "read the task log: pvenode task log " + Shell.quote(order.id()),
+                        "after fixing the error, renew the certificate: pvenode acme cert renew --force 1"));
+        // Before renewal is due, the failed order must have been a manual one.
         return certificate.daysLeft(facts.now()) > Reissue.ACME_DAYS ? fail.severity(Severity.LOW) : fail;
     }
 
-    /** The certificate that is renewed. */
+    /** Returns the ACME certificate, if it is readable. */
     private static Optional<Certificate> current(Facts facts) {
         return facts.certificates().custom().isPresent()
                         && facts.certificates().custom().get() instanceof Reading.Known<Certificate>(var certificate)
@@ -202,7 +201,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 .ifPresent(order -> lines.add("last order: %s, %s"
                         .formatted(order.started(), order.ended().isEmpty() ? "still running" : order.ended())));
         current(facts)
-                .ifPresent(certificate -> lines.add("pveproxy-ssl.pem: from %s, until %s"
+                .ifPresent(certificate -> lines.add("pveproxy-ssl.pem: issued by %s, valid until %s"
                         .formatted(certificate.issuer(), certificate.notAfter().toString())));
         return lines;
     }

@@ -17,14 +17,14 @@ import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Certificates.Certificate;
 import java.util.List;
 
-/** What port 8006 serves is the certificate on disk, and comes from the kind of CA that the policy wants. */
+/** Checks that port 8006 serves the certificate on disk, and that its CA is of the kind that the policy requires. */
 @CheckInfo(
-        title = "The certificate on disk is the one that is served",
+        title = "The web interface serves the certificate that is on disk",
         problem = "The web interface serves the wrong certificate",
         severity = Severity.MEDIUM,
         tags = {"tls", "api"},
         references = {
-            "pve-manager PVE/Service/pveproxy.pm: pveproxy-ssl.pem is used when its key is there too",
+            "pve-manager PVE/Service/pveproxy.pm: pveproxy-ssl.pem is used if its key also exists",
             "Proxmox VE Administration Guide, Certificate Management"
         })
 public final class Served implements Check.OfNode<Served.Facts> {
@@ -50,18 +50,18 @@ public final class Served implements Check.OfNode<Served.Facts> {
                 fail("port %d serves a certificate that is not in %s: %s", port, file, why)
                         .comparedOn("file-unusable", file)
                         .comparedOn("served", port, served.fingerprint())
-                        .expected("the certificate of " + file)
+                        .expected("the certificate in " + file)
                         .actual(served.subject())
                         .evidence(List.of("served: " + words(served)))
                         .remedy(Remedy.refused(
-                                "a reload now would have pveproxy read a file that is of no use, and the API would be gone",
-                                "mend %s: see certificate.expiry".formatted(file),
+                                "a reload would make pveproxy read an unusable certificate and take the API down",
+                                "fix %s: see certificate.expiry".formatted(file),
                                 "then: systemctl reload pveproxy"));
             case Reading.Known<Certificate>(var disk)
             when !disk.fingerprint().equals(served.fingerprint())
                     && facts.endpoint().foreign().isPresent() ->
                 fail(
-                                "port %d serves the certificate of %s, which holds it instead of pveproxy",
+                                "port %d serves the certificate of %s, which listens there instead of pveproxy",
                                 port, facts.endpoint().foreign().get())
                         .comparedOn("other-program", facts.endpoint().foreign().get())
                         .comparedOn("served", port, served.fingerprint())
@@ -70,7 +70,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .actual(served.fingerprint())
                         .evidence(List.of("served: " + words(served), file + ": " + words(disk)))
                         .remedy(Remedy.refused(
-                                "another program holds the port, and a reload of pveproxy changes nothing about that",
+                                "another program uses the port, so reloading pveproxy would have no effect",
                                 "see pveproxy.listening"));
             case Reading.Known<Certificate>(var disk)
             when !disk.fingerprint().equals(served.fingerprint()) ->
@@ -84,22 +84,22 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .remedy(Remedy.steps(ApiEndpoint.RELOAD).settlingWithin(ApiEndpoint.SETTLE));
             case Reading.Known<Certificate>(var disk)
             when policy.certificates().requireTrusted() && isOwn(facts.files(), served) ->
-                fail("port %d serves a certificate that only the cluster's own CA vouches for", port)
+                fail("port %d serves a certificate that is self-signed or issued by the cluster CA", port)
                         .comparedOn("untrusted-issuer", disk.issuer())
                         .comparedOn("served", port, served.fingerprint())
-                        .expected("a certificate from a CA that browsers and API clients know")
+                        .expected("a certificate from a CA that browsers and API clients trust")
                         .actual("issuer " + disk.issuer())
                         .evidence(List.of("served: " + words(served)))
                         .remedy(Remedy.refused(
-                                "a certificate from another CA needs a name, an account or a file that only you have",
-                                "from ACME: pvenode acme account register ACCOUNT MAIL; pvenode config set --acme domains=NAME; pvenode acme cert order",
-                                "or your own: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1"));
+                                "a certificate from an external CA requires a host name, account or file that holdfast does not have",
+                                "order one through ACME: pvenode acme account register ACCOUNT MAIL; pvenode config set --acme domains=NAME; pvenode acme cert order",
+                                "or upload your own: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1"));
             case Reading.Known<Certificate>(var disk) ->
                 pass("port %d serves %s, issued by %s", port, file, disk.issuer());
         };
     }
 
-    /** Made by the cluster's CA, or by itself. */
+    /** Whether the certificate is self-signed or issued by the cluster CA. */
     private static boolean isOwn(Certificates files, Certificate served) {
         return served.issuer().equals(served.subject())
                 || (files.authority() instanceof Reading.Known<Certificate>(var authority)
@@ -107,7 +107,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
     }
 
     private static String words(Certificate certificate) {
-        return "%s, until %s, SHA-256 %s"
+        return "%s, valid until %s, SHA-256 %s"
                 .formatted(
                         certificate.subject(),
                         certificate.notAfter().toString().substring(0, 10),

@@ -19,6 +19,7 @@ import holdfast.proxmox.ClusterFiles;
 import holdfast.proxmox.CorosyncConf;
 import holdfast.quorum.ClusterState;
 import holdfast.quorum.MemberState;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,10 +28,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Every member's corosync runs with the configuration that it would start with, and that is the cluster's. */
+/** Checks that every member runs corosync with the cluster's configuration, and would use it again after a restart. */
 @CheckInfo(
         title = "All members run with the same corosync.conf",
-        problem = "Not all members run with the same corosync.conf",
+        problem = "corosync.conf differs between cluster members",
         severity = Severity.HIGH,
         tags = {"change-gate"},
         references = {
@@ -56,26 +57,26 @@ public final class Config implements Check.OfCluster<MemberState> {
         List<String> divergences = cluster.divergences(Set.of());
         if (!divergences.isEmpty()) {
             return FaultId.addTo(fail("%s", String.join("; ", divergences)), ids(cluster))
-                    .expected("one version and one text, in use and in both files of every member")
-                    .actual("%d differences".formatted(divergences.size()))
+                    .expected("the same version and contents in the running corosync and in both files on every member")
+                    .actual(Plural.count(divergences.size(), "difference"))
                     .evidence(evidence(cluster))
                     .remedy(Remedy.refused(
-                            "which of the configurations is the right one, only a person can tell; a wrong one stops corosync on all members at once",
-                            "scan again in some seconds: pmxcfs copies the shared file to each quorate member",
-                            "if it stays so, compare /etc/pve/corosync.conf and /etc/corosync/corosync.conf with 'corosync-cmapctl totem.config_version' on each member",
-                            "edit a copy of /etc/pve/corosync.conf, raise config_version, and move it over the file, as the Administration Guide tells",
+                            "holdfast cannot determine which configuration is correct, and a wrong one stops corosync on all members at once",
+                            "scan again in a few seconds: pmxcfs copies the shared file to each quorate member",
+                            "if the difference persists, compare /etc/pve/corosync.conf, /etc/corosync/corosync.conf and the running version on each member: corosync-cmapctl totem.config_version",
+                            "edit a copy of /etc/pve/corosync.conf, increase config_version, and move the copy into place (see the Administration Guide)",
                             "restart corosync on one member at a time"));
         }
         List<String> unread = new ArrayList<>();
         for (ClusterState.MemberView view : cluster.asked()) {
             if (view.state() instanceof Reading.Unknown<MemberState>(var why)) {
-                unread.add("%s could not be asked (%s)".formatted(view.node(), why));
+                unread.add("%s could not be queried (%s)".formatted(view.node(), why));
             }
         }
         Optional<Long> version = Optional.empty();
         for (ClusterState.ConfigView view : cluster.configs()) {
             if (view.running() instanceof Reading.Unknown<CorosyncConf>(var why)) {
-                unread.add("what corosync on %s runs with is not known (%s)".formatted(view.node(), why));
+                unread.add("the running corosync configuration on %s is unknown (%s)".formatted(view.node(), why));
             }
             if (view.local() instanceof Reading.Known<Optional<ClusterState.Copy>>(var local)) {
                 if (local.isEmpty()) {
@@ -84,12 +85,12 @@ public final class Config implements Check.OfCluster<MemberState> {
                 version = version.or(() -> local.map(copy -> copy.conf().configVersion()));
             }
             if (view.shared() instanceof Reading.Unknown<Optional<ClusterState.Copy>>(var why)) {
-                unread.add("/etc/pve/corosync.conf of %s could not be read (%s)".formatted(view.node(), why));
+                unread.add("/etc/pve/corosync.conf on %s could not be read (%s)".formatted(view.node(), why));
             }
         }
         return unread.isEmpty() && version.isPresent()
                 ? pass(
-                        "version %d is in use and in both files on every member that was asked%s",
+                        "corosync.conf version %d is loaded and in both files on every member that was checked%s",
                         version.get(), Views.former(cluster))
                 : unknown("%s", String.join("; ", unread));
     }

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What members send to each other is encrypted and authenticated, by what their corosync runs with. */
+/** Checks that the running corosync encrypts and authenticates the traffic between members. */
 @CheckInfo(
         title = "Corosync traffic is encrypted",
         problem = "Corosync traffic is not encrypted",
@@ -72,7 +72,7 @@ public final class Encryption implements Check.OfCluster<MemberState> {
                                 written));
                         onlyWritten |= written;
                     }
-                    evidence.add("%s: runs with %s; /etc/corosync/corosync.conf says %s"
+                    evidence.add("%s: running with %s; /etc/corosync/corosync.conf: %s"
                             .formatted(view.node(), words, written ? "encrypted" : "not encrypted"));
                 }
             }
@@ -80,25 +80,25 @@ public final class Encryption implements Check.OfCluster<MemberState> {
         if (!open.isEmpty()) {
             return FaultId.addTo(
                             fail(
-                                    "corosync on %s does not encrypt what it sends to the other members%s",
+                                    "corosync on %s does not encrypt cluster traffic%s",
                                     String.join(", ", open),
-                                    onlyWritten ? ", although corosync.conf says so: it was not loaded" : ""),
+                                    onlyWritten ? ": corosync.conf enables encryption, but has not been loaded" : ""),
                             ids.stream())
                     .expected("transport knet with a cipher and a hash: secauth: on")
                     .actual(String.join("; ", found.stream().distinct().toList()))
                     .evidence(evidence)
                     .remedy(Remedy.refused(
-                            "members that encrypt and members that do not cannot hear each other, so the change costs quorum while it is made",
-                            "plan a time at which the cluster may lose quorum, and let HA rest: a member without quorum is fenced",
-                            "make a key if there is none, the same /etc/corosync/authkey on all members: corosync-keygen",
-                            "set 'secauth: on' in the totem section of a copy of /etc/pve/corosync.conf, raise config_version, and move it over the file, as the Administration Guide tells",
+                            "members with and without encryption cannot communicate, so the cluster loses quorum during the change",
+                            "schedule a maintenance window and disarm HA, because a member without quorum is fenced",
+                            "if /etc/corosync/authkey does not exist, create it and copy it to all members: corosync-keygen",
+                            "in a copy of /etc/pve/corosync.conf, set 'secauth: on' in the totem section and increase config_version, then move the copy into place (see the Administration Guide)",
                             "restart corosync on all members"));
         }
         return unread.isEmpty() && !found.isEmpty()
                 ? pass(
-                        "encrypted on every member that was asked: %s",
+                        "corosync traffic is encrypted on every member that was checked: %s",
                         String.join("; ", found.stream().distinct().toList()))
-                : unknown("what corosync runs with could not be read of %s", String.join("; ", unread));
+                : unknown("the running corosync configuration could not be read on %s", String.join("; ", unread));
     }
 
     private static String words(CorosyncConf.Protection protection) {

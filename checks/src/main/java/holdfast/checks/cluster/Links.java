@@ -26,7 +26,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Every link between members that are there works, and each member has as many of them as the policy wants. */
+/**
+ * Checks that every link between online members is up, and that each member has as many links as the policy requires.
+ */
 @CheckInfo(
         title = "All corosync links between the online members are up",
         problem = "A corosync link between members is down or missing",
@@ -39,7 +41,7 @@ import java.util.stream.Stream;
         })
 public final class Links implements Check.OfCluster<MemberState> {
 
-    /** A member and its links, towards the members that it sees. */
+    /** A member and its links to the members that it sees. */
     private record View(ClusterState.RespondingMember responder, holdfast.proxmox.Links links) {
 
         List<Integer> peers() {
@@ -76,14 +78,14 @@ public final class Links implements Check.OfCluster<MemberState> {
                 .or(() -> Views.silent(cluster))
                 .or(() -> unreadLinks(cluster, views))
                 .orElseGet(() -> pass(
-                        "every member that was asked reaches all others, by at least %s",
+                        "every member that was checked reaches all others over at least %s",
                         links(views.stream()
                                 .mapToInt(view -> view.links().links().size())
                                 .min()
                                 .orElse(0))));
     }
 
-    /** Cut off, or the only one left: from there both look the same, and neither is a cluster whose links work. */
+    /** A member that is cut off looks the same as the last one running. Neither case counts as working links. */
     private static Optional<Verdict> isolated(ClusterState cluster, List<View> views) {
         List<ClusterState.RespondingMember> alone = cluster.isolated();
         if (alone.isEmpty()) {
@@ -92,7 +94,7 @@ public final class Links implements Check.OfCluster<MemberState> {
         boolean one = alone.size() == 1;
         return Optional.of(FaultId.addTo(
                         fail(
-                                "%s %s none of the other members by any link",
+                                "%s %s no other member over any corosync link",
                                 Views.names(alone), one ? "reaches" : "reach"),
                         ids(
                                 cluster,
@@ -101,15 +103,15 @@ public final class Links implements Check.OfCluster<MemberState> {
                                 alone.stream()
                                         .map(ClusterState.RespondingMember::node)
                                         .toList()))
-                .expected("every link up between all members that are there")
+                .expected("all links up between all online members")
                 .actual("all links down on " + Views.names(alone))
                 .evidence(evidence(cluster, views))
                 .remedy(Remedy.refused(
-                        "a network cannot be mended from a member, and restarting corosync may fence a node",
-                        "on %s, beside a ping to the other members' addresses: corosync-cfgtool -s; ip -s link"
+                        "holdfast cannot repair the network from a node, and restarting corosync may fence the node",
+                        "on %s, ping the other members and check the links: corosync-cfgtool -s; ip -s link"
                                 .formatted(Views.names(alone)),
-                        "look at cables, switch ports, VLANs, MTU and firewalls there; its guests may still be running",
-                        "corosync takes the links up again by itself; scan again")));
+                        "check the node's cables, switch ports, VLANs, MTU and firewalls; its guests may still be running",
+                        "scan again after the repair: corosync reconnects automatically")));
     }
 
     private static Optional<Verdict> down(ClusterState cluster, List<View> views) {
@@ -122,16 +124,17 @@ public final class Links implements Check.OfCluster<MemberState> {
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(", "));
-        return Optional.of(
-                FaultId.addTo(fail("down, though both members are there: %s", ways), ids(cluster, views, "link-down"))
-                        .expected("every link up between all members that are there")
-                        .actual("down: " + ways)
-                        .evidence(evidence(cluster, views))
-                        .remedy(Remedy.refused(
-                                "a network cannot be mended from a member, and restarting corosync may fence a node",
-                                "on these members, beside a ping to the address of that link: corosync-cfgtool -s; ip -s link",
-                                "look at cables, switch ports, VLANs, MTU and firewalls of that network",
-                                "corosync takes the link up again by itself; scan again")));
+        return Optional.of(FaultId.addTo(
+                        fail("corosync links are down between online members: %s", ways),
+                        ids(cluster, views, "link-down"))
+                .expected("all links up between all online members")
+                .actual("down: " + ways)
+                .evidence(evidence(cluster, views))
+                .remedy(Remedy.refused(
+                        "holdfast cannot repair the network from a node, and restarting corosync may fence the node",
+                        "on these members, ping the peer's address on that link and check its state: corosync-cfgtool -s; ip -s link",
+                        "check the cables, switch ports, VLANs, MTU and firewalls of that network",
+                        "scan again after the repair: corosync reconnects automatically")));
     }
 
     private static Optional<Verdict> few(ClusterState cluster, List<View> views, int wanted) {
@@ -146,24 +149,26 @@ public final class Links implements Check.OfCluster<MemberState> {
                 ? Optional.empty()
                 : Optional.of(
                         FaultId.addTo(
-                                        fail("the policy wants %s: %s", links(wanted), String.join(", ", few)),
+                                        fail(
+                                                "the policy requires %s per member: %s",
+                                                links(wanted), String.join(", ", few)),
                                         ids(cluster, views, "too-few-links", wanted))
                                 .expected(links(wanted) + " on each member")
                                 .actual(String.join(", ", few))
                                 .evidence(evidence(cluster, views))
                                 .remedy(
                                         Remedy.refused(
-                                                "which network can carry another link, only a person can tell; a wrong corosync.conf stops all members at once",
-                                                "add ring1_addr of another network to every node in a copy of /etc/pve/corosync.conf, raise config_version, and move it over the file, as the Administration Guide tells (Corosync Redundancy)")));
+                                                "holdfast cannot choose the network for another link, and a wrong corosync.conf stops all members at once",
+                                                "in a copy of /etc/pve/corosync.conf, add a ring1_addr on another network to every node and increase config_version, then move the copy into place (see Corosync Redundancy in the Administration Guide)")));
     }
 
-    /** A member that is there, and of which a link says nothing at all. */
+    /** Returns unknown if a link reports no state for an online member. */
     private static Optional<Verdict> unreadLinks(ClusterState cluster, List<View> views) {
         return views.stream()
                 .flatMap(view -> view.peers().stream()
                         .filter(id -> view.links().links().stream()
                                 .anyMatch(link -> !link.peers().containsKey(id)))
-                        .map(id -> "%s does not tell of all its links to %s"
+                        .map(id -> "%s does not report the state of all its links to %s"
                                 .formatted(
                                         view.responder().node(), cluster.names().getOrDefault(id, "node " + id))))
                 .findFirst()

@@ -16,15 +16,18 @@ import holdfast.probe.Reading;
 import holdfast.quorum.ClusterState;
 import holdfast.quorum.MemberState;
 import holdfast.quorum.Votes.Pillar;
+import holdfast.text.Plural;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The cluster can lose as many votes as the policy wants, and whichever single voter it is that fails. */
+/**
+ * Checks that the cluster can lose as many votes as the policy requires, and survives the failure of any single voter.
+ */
 @CheckInfo(
         title = "The cluster stays quorate when a member fails",
-        problem = "The cluster loses quorum too soon when members fail",
+        problem = "The cluster has too few spare votes to keep quorum",
         severity = Severity.MEDIUM,
         tags = {"availability"},
         references = {
@@ -49,7 +52,7 @@ public final class Margin implements Check.OfCluster<MemberState> {
         if (responder.count().quorate()
                 && cluster.names().size() == 1
                 && !responder.count().device()) {
-            return notApplicable("%s is the only member: nobody else's quorum depends on it", responder.node());
+            return notApplicable("%s is the only member, so no other node's quorum depends on it", responder.node());
         }
         int wanted = policy.cluster().minMargin();
         int margin = cluster.margin(responder, Set.of());
@@ -58,7 +61,7 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 .or(() -> wanted > 0 ? pillars(cluster, sum) : Optional.empty())
                 .or(() -> Views.silent(cluster))
                 .or(() -> Views.unsettled(cluster))
-                .orElseGet(() -> pass("%s: %s may go", sum, margin == 0 ? "none" : "%d more".formatted(margin)));
+                .orElseGet(() -> pass("%s; spare votes: %s", sum, margin == 0 ? "none" : "%d".formatted(margin)));
     }
 
     private static Optional<Verdict> few(
@@ -69,24 +72,25 @@ public final class Margin implements Check.OfCluster<MemberState> {
         return Optional.of(FaultId.addTo(
                         responder.count().quorate()
                                 ? fail(
-                                                "quorate, but it may lose only %d votes, and the policy wants %d: %s",
-                                                Math.max(0, margin), wanted, sum)
+                                                "the cluster is quorate but has %s, and the policy requires %d: %s",
+                                                Plural.count(Math.max(0, margin), "spare vote"), wanted, sum)
                                         .comparedOn("margin-too-small", margin)
-                                : fail("there is no quorum, so nothing may go: %s", sum)
+                                : fail("the cluster has no quorum, and therefore no spare votes: %s", sum)
                                         .comparedOn("no-quorum"),
                         Views.ids(cluster))
                 .comparedOn("min-margin", wanted)
-                .expected("a margin of %d votes".formatted(wanted))
+                .expected(Plural.count(wanted, "spare vote"))
                 .actual("%d".formatted(margin))
                 .evidence(Views.evidence(cluster))
                 .remedy(Views.refused(
-                        "%d more votes to spare need another voter".formatted(Math.max(1, wanted - margin)),
-                        "bring back the votes that are missing, see cluster.votes",
-                        "a QDevice on a machine outside: pvecm qdevice setup ADDRESS",
-                        "or another member; on that: pvecm add ADDRESS")));
+                        "another voter is needed to gain %s"
+                                .formatted(Plural.count(Math.max(1, wanted - margin), "more spare vote")),
+                        "restore the missing votes: see cluster.votes",
+                        "add a QDevice on a machine outside the cluster: pvecm qdevice setup ADDRESS",
+                        "or add another member by running this on the new node: pvecm add ADDRESS")));
     }
 
-    /** Enough votes to spare, but some voter has more of them than that. */
+    /** Fails if the margin is sufficient, but a single voter has more votes than the margin. */
     private static Optional<Verdict> pillars(ClusterState cluster, String sum) {
         if (!(cluster.votes() instanceof Reading.Known<holdfast.quorum.Votes>(var votes))
                 || votes.pillars().isEmpty()) {
@@ -96,7 +100,7 @@ public final class Margin implements Check.OfCluster<MemberState> {
         String names = pillars.stream().map(Pillar::label).collect(Collectors.joining(" or "));
         return Optional.of(FaultId.addTo(
                         fail(
-                                "%s, but the loss of %s alone would cost quorum: %s",
+                                "%s, but the cluster would lose quorum if %s alone failed: %s",
                                 sum, names, pillars.get(0).because()),
                         Views.ids(cluster))
                 .comparedOn(
@@ -107,11 +111,11 @@ public final class Margin implements Check.OfCluster<MemberState> {
                                                 + pillar.votes())
                                 .toList())
                 .expected("quorum survives the loss of any single voter")
-                .actual("it does not survive the loss of " + names)
+                .actual("quorum depends on " + names)
                 .evidence(Views.evidence(cluster))
                 .remedy(Views.refused(
-                        "which voter may have how many votes, only a person can tell",
-                        "bring back the votes that are missing, see cluster.votes",
-                        "or even out quorum_votes in /etc/pve/corosync.conf, as the Administration Guide tells")));
+                        "the number of votes for each member is an administrator's decision",
+                        "restore the missing votes: see cluster.votes",
+                        "or balance quorum_votes in /etc/pve/corosync.conf (see the Administration Guide)")));
     }
 }

@@ -32,10 +32,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Root of each member gets in on each other one by key, as Proxmox VE itself does it. */
+/** Checks that root on each member can log in to every other member with a key, as Proxmox VE does. */
 @CheckInfo(
-        title = "Online members can log in to each other",
-        problem = "Members cannot log in to each other",
+        title = "Online cluster members can log in to each other over SSH",
+        problem = "SSH login between cluster members fails",
         severity = Severity.HIGH,
         tags = {"availability"},
         references = {
@@ -44,10 +44,10 @@ import java.util.stream.Stream;
         })
 public final class MemberLogin implements Check.OfCluster<MemberLogins> {
 
-    /** Without quorum it waits 80 s before it gives up. */
+    /** Without quorum, the command waits 80 s before it fails. */
     private static final Duration UPDATECERTS = Duration.ofSeconds(100);
 
-    /** A login that does not work, by the members' names in the cluster. */
+    /** A failed login, with the members' names in the cluster. */
     private record Refusal(String from, String to, String why) {
         /** The kind of fault is taken from the error message of ssh. */
         FaultId id() {
@@ -64,7 +64,7 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         }
     }
 
-    /** A member whose key the cluster does not know, or no longer. */
+    /** A member whose keys the cluster does not know. */
     private record Stranger(String node, MemberLogins logins) {}
 
     @Override
@@ -82,7 +82,8 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
             switch (member.reading()) {
                 case Reading.Unknown<MemberLogins>(var why) -> unread.add("%s: %s".formatted(member.node(), why));
                 case Reading.Known<MemberLogins>(var logins) -> {
-                    // Both members of a pair try its login. Only a success can come from the cache, so a failure wins.
+                    // Both members of a pair test its login. Only a success can come from the cache, so a failure takes
+                    // precedence.
                     for (MemberLogins.Login login : logins.logins()) {
                         List<String> pair = List.of(login.from(), login.to());
                         tried.add(pair);
@@ -107,8 +108,8 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         if (!refusals.isEmpty()) {
             return FaultId.addTo(
                             fail("%s", summary(refusals)), refusals.stream().map(refusal -> refusal.id()))
-                    .expected("a login by key from each member to each other")
-                    .actual("%d of %d do not work".formatted(refusals.size(), tried.size()))
+                    .expected("key-based SSH login from each member to every other member")
+                    .actual("%d of %d logins fail".formatted(refusals.size(), tried.size()))
                     .evidence(refusals.stream().map(Refusal::words).toList())
                     .remedy(remedy(refusals, strangers));
         }
@@ -118,20 +119,20 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         long online = tried.stream().flatMap(List::stream).distinct().count();
         if (tried.size() < online * (online - 1)) {
             return pass(
-                    "%d of the %d logins from member to member were tried, and work",
+                    "%d of the %d SSH logins between members were tested and succeeded",
                     tried.size(), online * (online - 1));
         }
         return tried.isEmpty()
                 ? notApplicable("no other member is online")
-                : pass("all %d logins from member to member work", tried.size());
+                : pass("all %d SSH logins between members succeeded", tried.size());
     }
 
-    /** One member that is behind all of it is named alone. */
+    /** Summarizes the failures. If all of them involve one member, only that member is named. */
     private static String summary(List<Refusal> refusals) {
         Refusal first = refusals.get(0);
         String why = Clean.line(first.why(), 200);
         if (refusals.size() == 1) {
-            return "root of %s cannot log in to %s: %s"
+            return "root on %s cannot log in to %s: %s"
                     .formatted(Clean.line(first.from(), 64), Clean.line(first.to(), 64), why);
         }
         Set<String> from = refusals.stream().map(Refusal::from).collect(Collectors.toSet());
@@ -140,7 +141,7 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
             return "%d members cannot log in to %s: %s".formatted(from.size(), Clean.line(first.to(), 64), why);
         }
         return from.size() == 1
-                ? "root of %s cannot log in to %d members: %s".formatted(Clean.line(first.from(), 64), to.size(), why)
+                ? "root on %s cannot log in to %d members: %s".formatted(Clean.line(first.from(), 64), to.size(), why)
                 : "%s, and %d more".formatted(first.words(), refusals.size() - 1);
     }
 
@@ -153,11 +154,11 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                 .findFirst();
         if (apart.isPresent()) {
             return refused(
-                    "/root/.ssh/authorized_keys of %s is a file of its own, and no link to the cluster's list: what it holds could get lost"
+                    "/root/.ssh/authorized_keys on %s is a local file instead of a link to the cluster's file, so its keys could be lost"
                             .formatted(apart.get().node()),
-                    "keep a copy on %s: cp -L /root/.ssh/authorized_keys /root/authorized_keys.kept"
+                    "back up the file on %s: cp -L /root/.ssh/authorized_keys /root/authorized_keys.kept"
                             .formatted(apart.get().node()),
-                    "then let Proxmox VE take its keys over, and link it: pvecm updatecerts");
+                    "then merge its keys into the cluster's file and restore the link: pvecm updatecerts");
         }
         if (guilty.size() == 1
                 && refusals.stream().allMatch(refusal -> explains(guilty.get(0).logins(), refusal))
@@ -165,7 +166,7 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
             Stranger stranger = guilty.get(0);
             return Remedy.steps(new Change.Run(
                             "pvecm updatecerts",
-                            "tell the cluster the keys of %s"
+                            "publish the SSH keys of %s to the cluster"
                                     .formatted(stranger.logins().name()),
                             "",
                             List.of(
@@ -180,13 +181,13 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         }
         return refused(
                 guilty.isEmpty()
-                        ? "the cluster knows the keys of all members, so that something else keeps them out"
-                        : "more than one thing keeps them out",
+                        ? "the cluster knows the keys of all members, so the logins fail for another reason"
+                        : "the logins fail for more than one reason",
                 Stream.concat(
                                 guilty.stream().map(stranger -> "on %s: pvecm updatecerts".formatted(stranger.node())),
                                 Stream.of(
-                                        "does sshd let root of other members in by key? see sshd.root-login",
-                                        "try it as Proxmox VE does, on %s: pvesh get /nodes/%s/version"
+                                        "check that sshd accepts key-based root logins from other members: see sshd.root-login",
+                                        "test the login as Proxmox VE does, on %s: pvesh get /nodes/%s/version"
                                                 .formatted(
                                                         Clean.line(
                                                                 refusals.get(0).from(), 64),

@@ -19,10 +19,10 @@ import holdfast.text.Plural;
 import java.util.List;
 import java.util.Optional;
 
-/** All members see the same membership: nobody is cut off, and there is one cluster, not two. */
+/** Checks that all members see the same membership, so that no member is cut off and the cluster is not split. */
 @CheckInfo(
-        title = "All members see the same cluster",
-        problem = "The members see different clusters",
+        title = "All members see the same cluster membership",
+        problem = "The cluster is split into partitions",
         severity = Severity.CRITICAL,
         tags = {"change-gate"},
         references = {
@@ -63,39 +63,42 @@ public final class Partition implements Check.OfCluster<MemberState> {
             return Optional.empty();
         }
         List<String> views = partitions.stream().map(cluster::words).toList();
-        return Optional.of(FaultId.addTo(
-                        fail(
-                                "the members see different clusters: %s; it is split, or was changing just now",
-                                String.join("; ", views)),
-                        Views.ids(cluster))
-                .comparedOn("split")
-                .expected("one membership, the same for all")
-                .actual("%d of them".formatted(partitions.size()))
-                .evidence(Views.evidence(cluster))
-                .remedy(Views.refused(
-                        "the links between %s have to come back".formatted(Views.names(cluster.responding())),
-                        "scan again in some seconds",
-                        "if it stays so, look at the links on each member: corosync-cfgtool -s",
-                        "never 'pvecm expected' while the other side may be alive: that makes two clusters of one")));
+        return Optional.of(
+                FaultId.addTo(
+                                fail(
+                                        "members disagree on the cluster membership: %s; the cluster is split, or the membership has just changed",
+                                        String.join("; ", views)),
+                                Views.ids(cluster))
+                        .comparedOn("split")
+                        .expected("the same membership on all members")
+                        .actual("%d different memberships".formatted(partitions.size()))
+                        .evidence(Views.evidence(cluster))
+                        .remedy(
+                                Views.refused(
+                                        "the corosync links between %s must be restored"
+                                                .formatted(Views.names(cluster.responding())),
+                                        "scan again in a few seconds",
+                                        "if the split persists, check the links on each member: corosync-cfgtool -s",
+                                        "do not run 'pvecm expected' while the other partition may be running: it causes split-brain")));
     }
 
-    /** Down, or alive and cut off: from here both look the same. */
+    /** A member that is down looks the same as one that is running but cut off. */
     private static Optional<Verdict> unseen(ClusterState cluster) {
         if (cluster.names().isEmpty()) {
-            return Optional.of(unknown("no member's corosync.conf tells who the members are"));
+            return Optional.of(unknown("the list of members could not be read from any corosync.conf"));
         }
         List<String> unseen = cluster.unseen();
         return unseen.isEmpty()
                 ? Optional.empty()
                 : Optional.of(unknown(
-                        "%s %s not seen by the others and was not asked: down, or a partition of its own",
+                        "%s %s not visible to the other members and could not be queried: either down or in a separate partition",
                         String.join(", ", unseen), Plural.of(unseen.size(), "is", "are")));
     }
 
     private static Optional<Verdict> alone(ClusterState cluster) {
         return cluster.responding().size() == 1 && cluster.names().size() > 1
                 ? Optional.of(
-                        notApplicable("only one member of this cluster was scanned: there is nothing to compare with"))
+                        notApplicable("only one member of this cluster was scanned, so there is nothing to compare"))
                 : Optional.empty();
     }
 }

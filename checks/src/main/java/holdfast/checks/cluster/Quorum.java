@@ -17,11 +17,12 @@ import holdfast.probe.Reading;
 import holdfast.proxmox.Membership;
 import holdfast.quorum.ClusterState;
 import holdfast.quorum.MemberState;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The cluster is quorate: every member's corosync says so, and pmxcfs has heard of it. */
+/** Checks that both corosync and pmxcfs report quorum on every member. */
 @CheckInfo(
         title = "The cluster is quorate",
         problem = "Not every member is quorate",
@@ -41,7 +42,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
     @Override
     public Verdict judge(List<Member<MemberState>> members, Policy policy) {
         if (!policy.cluster().requireQuorum()) {
-            return notApplicable("the policy does not ask for quorum");
+            return notApplicable("the policy does not require quorum");
         }
         ClusterState cluster = Views.of(members);
         List<String> evidence = evidence(cluster);
@@ -65,38 +66,49 @@ public final class Quorum implements Check.OfCluster<MemberState> {
         ClusterState.RespondingMember first = lost.get(0);
         holdfast.proxmox.Quorum count = first.count();
         String absent = String.join(", ", first.absent());
-        return Optional.of(FaultId.addTo(
-                        fail(
-                                "%s: %d of %d votes are present where %d are needed%s; /etc/pve is read-only there",
-                                lost.size() == cluster.responding().size()
-                                        ? "the cluster has no quorum"
-                                        : "%s has no quorum while others have".formatted(Views.names(lost)),
-                                count.total(),
-                                count.expected(),
-                                count.needed(),
-                                // Enough votes and no quorum: not all members have been seen since the start.
-                                count.total() >= count.needed() && count.flags().contains("WaitForAll")
-                                        ? ", and wait_for_all wants to see every member once"
-                                        : ""),
-                        Views.ids(cluster))
-                .expected("quorate on every member")
-                .comparedOn(
-                        "no-quorum",
-                        lost.stream().map(ClusterState.RespondingMember::node).toList())
-                .comparedOn("wait-for-all", count.flags().contains("WaitForAll"))
-                .actual("not quorate on " + Views.names(lost))
-                .evidence(evidence)
-                .remedy(Views.refused(
-                        "%d more votes are needed%s"
-                                .formatted(
-                                        Math.max(1, count.needed() - count.total()),
-                                        absent.isEmpty() ? "" : ", and %s can give them".formatted(absent)),
-                        "bring back the missing members; on each: systemctl status corosync pve-cluster",
-                        "or repair their links: corosync-cfgtool -s",
-                        "never 'pvecm expected' while the other side may be alive: that makes two clusters of one")));
+        return Optional.of(
+                FaultId.addTo(
+                                fail(
+                                        "%s: %d of %d votes are present and %d are needed%s; /etc/pve is read-only without quorum",
+                                        lost.size() == cluster.responding().size()
+                                                ? "the cluster has no quorum"
+                                                : "quorum is lost on %s but not on the other members"
+                                                        .formatted(Views.names(lost)),
+                                        count.total(),
+                                        count.expected(),
+                                        count.needed(),
+                                        // Enough votes but no quorum: not all members have been seen since corosync
+                                        // started.
+                                        count.total() >= count.needed()
+                                                        && count.flags().contains("WaitForAll")
+                                                ? ", and wait_for_all requires every member to have joined once"
+                                                : ""),
+                                Views.ids(cluster))
+                        .expected("quorate on every member")
+                        .comparedOn(
+                                "no-quorum",
+                                lost.stream()
+                                        .map(ClusterState.RespondingMember::node)
+                                        .toList())
+                        .comparedOn("wait-for-all", count.flags().contains("WaitForAll"))
+                        .actual("not quorate on " + Views.names(lost))
+                        .evidence(evidence)
+                        .remedy(
+                                Views.refused(
+                                        "the cluster needs %s%s"
+                                                .formatted(
+                                                        Plural.count(
+                                                                Math.max(1, count.needed() - count.total()),
+                                                                "more vote"),
+                                                        absent.isEmpty()
+                                                                ? ""
+                                                                : ", which %s can provide".formatted(absent)),
+                                        "bring the missing members back online, and check on each: systemctl status corosync pve-cluster",
+                                        "or repair their links: corosync-cfgtool -s",
+                                        "do not run 'pvecm expected' while the other partition may be running: it causes split-brain")));
     }
 
-    /** Where corosync does not run there is no count, but the node answered, and its pmxcfs says what follows. */
+    /** A stopped corosync reports no votes, but the node responded and its pmxcfs reports that quorum is lost. */
     private static Optional<Verdict> stopped(ClusterState cluster, List<String> evidence) {
         List<String> stopped = cluster.asked().stream()
                 .filter(view -> view.state() instanceof Reading.Known<MemberState>(var state)
@@ -110,26 +122,26 @@ public final class Quorum implements Check.OfCluster<MemberState> {
         }
         String names = String.join(", ", stopped);
         return Optional.of(FaultId.addTo(
-                        fail("corosync is stopped on %s: there is no quorum and /etc/pve is read-only there", names),
+                        fail("corosync is stopped on %s: quorum is lost there and /etc/pve is read-only", names),
                         Views.ids(cluster))
                 .expected("quorate on every member")
                 .comparedOn("corosync-stopped", stopped)
                 .actual("corosync is stopped on " + names)
                 .evidence(evidence)
                 .remedy(Views.refused(
-                        "corosync has to run on %s".formatted(names),
+                        "corosync must be running on %s".formatted(names),
                         "on %s: systemctl start corosync".formatted(names),
-                        "if it does not stay: journalctl -u corosync")));
+                        "if corosync stops again, check its log: journalctl -u corosync")));
     }
 
-    /** corosync is quorate some seconds before pmxcfs is; if it stays so, /etc/pve cannot be written. */
+    /** corosync becomes quorate a few seconds before pmxcfs does. Until then, /etc/pve is read-only. */
     private static Optional<Verdict> pmxcfs(ClusterState cluster, List<String> evidence) {
         return cluster.responding().stream()
                 .filter(Quorum::isPmxcfsInquorate)
                 .findFirst()
                 .map(responder -> FaultId.addTo(
                                 fail(
-                                        "corosync is quorate, but pmxcfs on %s does not say so: /etc/pve is read-only there",
+                                        "corosync is quorate, but pmxcfs on %s is not: /etc/pve is read-only there",
                                         responder.node()),
                                 Views.ids(cluster))
                         .comparedOn(
@@ -142,17 +154,18 @@ public final class Quorum implements Check.OfCluster<MemberState> {
                         .actual("\"quorate\": 0")
                         .evidence(evidence)
                         .remedy(Views.refused(
-                                "the votes are there, only pmxcfs on %s has to see them".formatted(responder.node()),
-                                "scan again in some seconds",
-                                "if it stays so, on that node: systemctl status pve-cluster")));
+                                "the votes are present, but pmxcfs on %s has not registered them"
+                                        .formatted(responder.node()),
+                                "scan again in a few seconds",
+                                "if the problem persists, check on that node: systemctl status pve-cluster")));
     }
 
-    /** Nothing is wrong so far, but a pmxcfs that does not answer may see it otherwise. */
+    /** Returns unknown if a pmxcfs did not respond, because it may not be quorate. */
     private static Optional<Verdict> unasked(ClusterState cluster) {
         for (ClusterState.RespondingMember responder : cluster.responding()) {
             if (responder.state().membership().members() instanceof Reading.Unknown<Membership.Members>(var why)) {
-                return Optional.of(
-                        unknown("corosync is quorate, but pmxcfs on %s could not be asked: %s", responder.node(), why));
+                return Optional.of(unknown(
+                        "corosync is quorate, but pmxcfs on %s could not be queried: %s", responder.node(), why));
             }
         }
         return Optional.empty();

@@ -28,10 +28,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A running guest can be moved from each member to each other one. */
+/** Checks that all members have the same QEMU release, so that a running guest can migrate between any two. */
 @CheckInfo(
         title = "All members have the same QEMU release",
-        problem = "Running guests cannot move to members with an older version",
+        problem = "Running guests cannot migrate to members with an older QEMU",
         severity = Severity.LOW,
         tags = {"availability"},
         references = {
@@ -43,7 +43,7 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
 
     private static final String QEMU = "pve-qemu-kvm";
 
-    /** A machine type is named after the first two numbers of QEMU's version, and an older QEMU does not know it. */
+    /** A machine type is named after QEMU's major and minor version, and an older QEMU does not support it. */
     private static final Pattern SERIES = Pattern.compile("(?:\\d+:)?(\\d{1,4}\\.\\d{1,4})\\b.*");
 
     @Override
@@ -69,7 +69,7 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
                             known -> bySeries.computeIfAbsent(known, key -> new ArrayList<>())
                                     .add(member.node()),
                             () -> unread.add(
-                                    "%s: dpkg does not tell the version of %s".formatted(member.node(), QEMU)));
+                                    "%s: dpkg did not report the version of %s".formatted(member.node(), QEMU)));
                     evidence.add(words(member.node(), facts));
                 }
             }
@@ -84,7 +84,7 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
                     .toList();
             return FaultId.addTo(
                             fail(
-                                    "a guest that was started by QEMU %s on %s cannot move to %s while it runs",
+                                    "a guest started with QEMU %s on %s cannot live-migrate to %s",
                                     newest,
                                     String.join(", ", bySeries.getOrDefault(newest, List.of())),
                                     behind.stream()
@@ -92,20 +92,20 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
                                             .collect(Collectors.joining(", "))),
                             bySeries.entrySet().stream()
                                     .map(entry -> FaultId.of("qemu-release", entry.getKey(), entry.getValue())))
-                    .expected("one series of QEMU on all members")
+                    .expected("the same QEMU release on all members")
                     .actual(String.join(", ", series))
                     .evidence(evidence)
                     .remedy(Remedy.refused(
-                            "an upgrade is somebody's to plan",
-                            "bring %s up to the others' version, one at a time: apt update && apt full-upgrade (to another major version by its guide, after pve8to9 --full)"
+                            "upgrades must be planned and run manually",
+                            "upgrade %s, one at a time (for a major version, follow the upgrade guide and run 'pve8to9 --full' first): apt update && apt full-upgrade"
                                     .formatted(String.join(", ", behind)),
-                            "until then, move running guests towards the newer version only"));
+                            "until then, migrate running guests only to members with the same or a newer version"));
         }
         if (!unread.isEmpty()) {
             return unknown("%s", String.join("; ", unread));
         }
         return members.size() < 2
-                ? notApplicable("one member was asked: there is nothing to compare")
+                ? notApplicable("only one member was scanned, so there is nothing to compare")
                 : pass("all %d members have QEMU %s", members.size(), String.join(", ", bySeries.keySet()));
     }
 

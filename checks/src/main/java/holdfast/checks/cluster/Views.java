@@ -18,32 +18,32 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The members' views as {@code holdfast quorum} compares them. A room probes only the parts that it judges by, so that
- * a hung {@code /etc/pve} does not hide what corosync says.
+ * The members' views, as {@code holdfast quorum} compares them. Each check probes only the parts that it evaluates, so
+ * that a hung {@code /etc/pve} does not hide corosync's state.
  */
 final class Views {
 
-    private static final String NOT_ASKED = "it was not asked";
+    private static final String NOT_ASKED = "not queried";
 
-    /** The count. */
+    /** The vote count. */
     static final Probe<MemberState> COUNT = Probe.both(
             Membership.OF_COROSYNC,
             Probe.attempt(Quorum.PROBE),
             (membership, count) -> state(membership, count, Reading.unknown(NOT_ASKED)));
 
-    /** The count, and pmxcfs's word on it. */
+    /** The vote count and the quorum state of pmxcfs. */
     static final Probe<MemberState> COUNT_AND_FILES = Probe.both(
             Membership.PROBE,
             Probe.attempt(Quorum.PROBE),
             (membership, count) -> state(membership, count, Reading.unknown(NOT_ASKED)));
 
-    /** What corosync runs with. */
+    /** The running corosync configuration. */
     static final Probe<MemberState> RUNNING = Probe.both(
             Membership.OF_COROSYNC,
             Probe.attempt(RunningCorosync.PROBE),
             (membership, corosync) -> state(membership, Reading.unknown(NOT_ASKED), corosync));
 
-    /** Both. */
+    /** The vote count and the running corosync configuration. */
     static final Probe<MemberState> COUNT_AND_RUNNING = Probe.both(
             COUNT,
             Probe.attempt(RunningCorosync.PROBE),
@@ -67,7 +67,7 @@ final class Views {
                 .toList());
     }
 
-    /** What each member said, a line each, in inventory order. */
+    /** Returns one line for each member's view, in inventory order. */
     static List<String> evidence(ClusterState cluster) {
         List<String> lines = new ArrayList<>();
         for (ClusterState.MemberView view : cluster.asked()) {
@@ -75,7 +75,7 @@ final class Views {
                     .formatted(
                             view.node(),
                             switch (view.state()) {
-                                case Reading.Unknown<MemberState>(var why) -> "could not be asked: " + why;
+                                case Reading.Unknown<MemberState>(var why) -> "could not be queried: " + why;
                                 case Reading.Known<MemberState>(var state) ->
                                     switch (state.count()) {
                                         case Reading.Unknown<Quorum>(var why) -> why;
@@ -107,31 +107,32 @@ final class Views {
         return responding.stream().map(ClusterState.RespondingMember::node).collect(Collectors.joining(", "));
     }
 
-    /** The end of a sentence that names who was asked and is no member any more; empty without one. */
+    /** Returns a message suffix that names scanned nodes which are no longer members; empty if there are none. */
     static String former(ClusterState cluster) {
         return cluster.former().stream().map(former -> "; " + former.words()).collect(Collectors.joining());
     }
 
-    /** Unknown where nobody told a count. */
+    /** Returns unknown if no member reported a vote count. */
     static Optional<Verdict> nobody(ClusterState cluster) {
         return cluster.responding().isEmpty()
-                ? Optional.of(Verdict.unknown("no member could tell: %s", String.join("; ", evidence(cluster))))
+                ? Optional.of(Verdict.unknown(
+                        "no member reported its quorum state: %s", String.join("; ", evidence(cluster))))
                 : Optional.empty();
     }
 
-    /** Nothing is wrong as far as is known, but a member told no count, and may see it otherwise. */
+    /** Returns unknown if a member reported no vote count, because its view may differ. */
     static Optional<Verdict> silent(ClusterState cluster) {
         List<ClusterState.Silent> silent = cluster.silent();
         return silent.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Verdict.unknown(
-                        "nothing is wrong for the others, but %s",
+                        "no fault was found on the other members, but %s",
                         silent.stream()
-                                .map(one -> "%s could not be asked (%s)".formatted(one.node(), one.why()))
+                                .map(one -> "%s could not be queried (%s)".formatted(one.node(), one.why()))
                                 .collect(Collectors.joining("; "))));
     }
 
-    /** The same where a member did not tell what its corosync runs with. */
+    /** Returns unknown if a member did not report its running corosync configuration. */
     static Optional<Verdict> unsettled(ClusterState cluster) {
         String why = cluster.asked().stream()
                 .flatMap(view -> view.state().then(MemberState::settings)
@@ -141,12 +142,12 @@ final class Views {
                 .collect(Collectors.joining("; "));
         return why.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Verdict.unknown("what corosync runs with could not be read of %s", why));
+                : Optional.of(Verdict.unknown("the running corosync configuration could not be read on %s", why));
     }
 
-    /** Votes come from members; a number that is lowered by hand makes two clusters of one. */
+    /** Refuses a fix: only members provide votes, and lowering the expected votes manually can cause split-brain. */
     static Remedy refused(String missing, String... instead) {
-        return Remedy.refused("quorum is never made by force, and 'pvecm expected' is not a fix: " + missing, instead);
+        return Remedy.refused("holdfast does not force quorum with 'pvecm expected': " + missing, instead);
     }
 
     /** Each member's view of the votes, for the fingerprint. The ring id is left out, because it is a counter. */

@@ -20,10 +20,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Every configured vote is there on every member, the QDevice's too, and nobody made corosync expect fewer. */
+/**
+ * Checks that every member counts all configured votes, including the QDevice's, and that the expected votes were not
+ * lowered.
+ */
 @CheckInfo(
-        title = "All configured votes are present",
-        problem = "Configured votes are missing",
+        title = "All configured quorum votes are present",
+        problem = "Configured quorum votes are missing",
         severity = Severity.HIGH,
         tags = {"change-gate"},
         references = {
@@ -49,11 +52,11 @@ public final class Votes implements Check.OfCluster<MemberState> {
                     Quorum count = cluster.responding().get(0).count();
                     return pass(
                             "%d of %d votes are present%s",
-                            count.total(), count.expected(), count.device() ? ", the QDevice's among them" : "");
+                            count.total(), count.expected(), count.device() ? ", including the QDevice" : "");
                 });
     }
 
-    /** Quorate only because somebody told corosync to expect less. */
+    /** Fails if the expected votes were lowered manually. */
     private static Optional<Verdict> lowered(ClusterState cluster) {
         List<ClusterState.RespondingMember> lowered = cluster.lowered();
         if (lowered.isEmpty()) {
@@ -64,8 +67,8 @@ public final class Votes implements Check.OfCluster<MemberState> {
         String absent = String.join(", ", first.absent());
         return Optional.of(FaultId.addTo(
                         fail(
-                                "corosync on %s expects %d votes where %d are configured: somebody ran 'pvecm expected', and this quorum may be one half of a split",
-                                Views.names(lowered), first.count().expected(), configured),
+                                "corosync on %s expects %s, but %d are configured: 'pvecm expected' was used, so this may be one half of a split cluster",
+                                Views.names(lowered), Plural.count(first.count().expected(), "vote"), configured),
                         Views.ids(cluster))
                 .comparedOn(
                         "expected-votes-lowered",
@@ -78,11 +81,11 @@ public final class Votes implements Check.OfCluster<MemberState> {
                 .evidence(Views.evidence(cluster))
                 .severity(Severity.CRITICAL)
                 .remedy(Views.refused(
-                        "%d votes are configured, and only when all of them are back may they count again"
+                        "%d votes are configured, and the expected votes can be raised again only when all are present"
                                 .formatted(configured),
-                        "make sure that no other part of the cluster is alive",
-                        "bring back the missing members%s".formatted(absent.isEmpty() ? "" : ": " + absent),
-                        "when all members are back: pvecm expected %d".formatted(configured))));
+                        "make sure that no other partition of the cluster is running",
+                        "bring the missing members back online%s".formatted(absent.isEmpty() ? "" : ": " + absent),
+                        "when all members are online: pvecm expected %d".formatted(configured))));
     }
 
     private static Optional<Verdict> missing(ClusterState cluster) {
@@ -103,9 +106,9 @@ public final class Votes implements Check.OfCluster<MemberState> {
         if (!absent.isEmpty()) {
             why.add("%s %s missing".formatted(String.join(", ", absent), Plural.of(absent.size(), "is", "are")));
             instead.add(
-                    "switch the missing member on, or repair it; what ails it says, on it: systemctl status corosync pve-cluster; corosync-cfgtool -s");
+                    "start or repair the missing member, and check on it: systemctl status corosync pve-cluster; corosync-cfgtool -s");
             instead.add(
-                    "only if it will never return, and while the cluster is quorate, remove it on another member: pvecm delnode NAME");
+                    "if the member is permanently gone, remove it from another member while the cluster is quorate: pvecm delnode NAME");
         }
         if (!without.isEmpty()) {
             why.add("the QDevice's %s not counted on %s"
@@ -120,10 +123,10 @@ public final class Votes implements Check.OfCluster<MemberState> {
                                     .collect(Collectors.joining(", "))));
             instead.add("on %s: systemctl status corosync-qdevice; corosync-qdevice-tool -sv"
                     .formatted(Views.names(without)));
-            instead.add("on the QDevice's host: systemctl status corosync-qnetd; corosync-qnetd-tool -l");
+            instead.add("on the QDevice host: systemctl status corosync-qnetd; corosync-qnetd-tool -l");
         }
         if (why.isEmpty()) {
-            why.add("all members are there, with fewer votes than are configured");
+            why.add("all members are online, but have fewer votes than configured");
             instead.add("compare the votes of each member with corosync.conf: corosync-quorumtool -s");
         }
         boolean everywhere = incomplete.size() == cluster.responding().size();
@@ -148,23 +151,25 @@ public final class Votes implements Check.OfCluster<MemberState> {
                                         + deviceState(member).orElse(""))
                                 .toList())
                 .expected("%d votes".formatted(first.wanted()))
-                .actual("%d votes".formatted(first.count().total()))
+                .actual(Plural.count(first.count().total(), "vote"))
                 .evidence(Views.evidence(cluster))
                 .remedy(Views.refused(
-                        "%d of the votes have to come back: %s"
+                        "%d of the votes must be restored: %s"
                                 .formatted(first.wanted() - first.count().total(), String.join("; ", why)),
                         instead.toArray(String[]::new))));
     }
 
-    /** What votequorum says of the member's own QDevice client, such as {@code NR}: not registered. */
+    /**
+     * Describes the state that votequorum reports for the member's QDevice client, such as {@code NR} (not registered).
+     */
     private static String cell(ClusterState.RespondingMember responder) {
         return deviceState(responder)
                 .map(state -> " (%s)"
                         .formatted(
                                 switch (state) {
-                                    case "NR" -> "its client is not registered";
-                                    case "NA" -> "its client is not alive";
-                                    default -> "its client gets no vote";
+                                    case "NR" -> "client not registered";
+                                    case "NA" -> "client not alive";
+                                    default -> "client has no vote";
                                 }))
                 .orElse("");
     }

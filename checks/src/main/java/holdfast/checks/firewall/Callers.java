@@ -16,11 +16,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Who must have access to a node, whatever a fix does to its firewall: administrators, members, and whoever runs the fix.
+ * The clients that must keep access to a node when a fix changes its firewall: administrators, members and the
+ * controller.
  *
- * @param cluster cluster.fw as it will be
- * @param host host.fw as it will be
- * @param nftables which back end
+ * @param cluster cluster.fw after the fix
+ * @param host host.fw after the fix
+ * @param nftables whether the nftables back end is used
  */
 record Callers(
         Policy policy,
@@ -33,15 +34,15 @@ record Callers(
     private static final int API = 8006;
     private static final int SSH = 22;
 
-    /** The first and the last of the ports that guests move through outside of SSH. */
+    /** The first and last port for migration outside the SSH tunnel. */
     private static final List<Integer> MIGRATION = List.of(60_000, 60_050);
 
-    /** Somebody who must have access, and the ports. */
+    /** A network that must keep access, and the ports that it needs. */
     private record Caller(Cidr network, String what, List<Integer> ports) {}
 
-    /** What becomes of callers once the files say this. */
+    /** Returns what the firewall would allow with these files and this input policy. */
     Reach reach(InputPolicy then) {
-        // proxmox-firewall before 1.2.0 forgets the local network where the set 'management' is defined.
+        // proxmox-firewall before 1.2.0 omits the local network if the IP set 'management' is defined.
         return new Reach(cluster, host, nftables ? Optional.empty() : localNetwork(), nftables, then);
     }
 
@@ -50,7 +51,10 @@ record Callers(
                 .or(() -> ownAddress().flatMap(around::localNetwork));
     }
 
-    /** The node's address as Proxmox sees it: pmxcfs knows the members', else the name is resolved. */
+    /**
+     * Returns the node's address as Proxmox VE determines it: from pmxcfs for a member, otherwise by resolving its
+     * name.
+     */
     Optional<Cidr> ownAddress() {
         return members()
                 .flatMap(members -> Optional.ofNullable(members.nodes().get(membership.nodeName())))
@@ -65,35 +69,35 @@ record Callers(
                 : Optional.empty();
     }
 
-    /** Everybody who must keep access, and by which doors. */
+    /** Returns all networks that must keep access, with their ports. */
     private List<Caller> callers() throws Refusal {
         List<Integer> ssh = around.sshPorts();
         if (ssh.isEmpty()) {
             throw new Refusal(
-                    "no SSH server was seen to wait for connections, so that nobody can say which port must stay open",
-                    "ss -ltnp shows what waits");
+                    "no listening SSH server was found, so the port that must stay open is unknown",
+                    "list the listening sockets: ss -ltnp");
         }
         List<Integer> people = doors(ssh.contains(SSH) ? List.of(SSH) : ssh, List.of(API));
         List<Integer> nodes = nftables ? people : doors(people, MIGRATION);
         List<Caller> callers = new ArrayList<>();
         policy.firewall().adminNetworks().forEach(network -> callers.add(new Caller(network, "admin network", people)));
         around.clusterNetworks()
-                .forEach(network -> callers.add(new Caller(network, "network of migration or replication", nodes)));
+                .forEach(network -> callers.add(new Caller(network, "migration or replication network", nodes)));
         if (membership.clustered()) {
             memberAddresses().forEach((address, name) -> callers.add(new Caller(address, "member " + name, nodes)));
         }
         if (nftables) {
-            localNetwork().ifPresent(network -> callers.add(new Caller(network, "the node's own network", people)));
+            localNetwork().ifPresent(network -> callers.add(new Caller(network, "local network", people)));
         }
         around.client()
                 .ifPresent(client -> callers.add(new Caller(
                         client,
-                        "where holdfast came from",
+                        "holdfast controller",
                         doors(people, around.clientPort().stream().toList()))));
         return callers;
     }
 
-    /** The networks that may use sshd on any of its ports, without those that another one covers. */
+    /** Returns the networks that may use sshd on any of its ports, omitting those that another one covers. */
     List<Cidr> sshClients() throws Refusal {
         Set<Cidr> all = new LinkedHashSet<>();
         callers().forEach(caller -> all.add(caller.network()));
@@ -109,12 +113,12 @@ record Callers(
         return List.copyOf(all);
     }
 
-    /** All members' addresses, this node's among them, so that every member proposes the same. */
+    /** Returns the addresses of all members, including this node, so that every member plans the same change. */
     private Map<Cidr, String> memberAddresses() throws Refusal {
         Membership.Members known = members()
                 .orElseThrow(() -> new Refusal(
-                        "the addresses of the cluster's members are not known: /etc/pve/.members could not be read",
-                        "mend pve-cluster on this node, and scan again"));
+                        "the addresses of the cluster members are unknown: /etc/pve/.members could not be read",
+                        "fix pve-cluster on this node, then scan again"));
         Map<String, List<String>> addresses = new LinkedHashMap<>();
         known.nodes()
                 .forEach((name, node) -> node.ip()
@@ -137,16 +141,16 @@ record Callers(
                     .toList();
             if (own.isEmpty()) {
                 throw new Refusal(
-                        "no address of the cluster member %s is known, and it would be shut out"
+                        "the address of cluster member %s is unknown, so the firewall would block it"
                                 .formatted(Clean.line(name, 60)),
-                        "see that its name in /etc/corosync/corosync.conf resolves on this node");
+                        "make sure that its name in /etc/corosync/corosync.conf resolves on this node");
             }
             own.forEach(address -> networks.putIfAbsent(address, name));
         }
         return networks;
     }
 
-    /** Who is missing from what lets people in today; refuses where an addition would not help. */
+    /** Returns the networks to add to the IP set 'management'. Refuses if adding a network would not give it access. */
     List<Entry> additions(Reach reach) throws Refusal {
         Map<Cidr, String> missing = new LinkedHashMap<>();
         for (Caller caller : callers()) {
@@ -155,21 +159,22 @@ record Callers(
                     case Reach.Answer.Let() -> {}
                     case Reach.Answer.Kept(var by, var surely) ->
                         throw new Refusal(
-                                "%s %s %s (%s) from port %d once the firewall is on; holdfast does not reorder people's rules"
+                                "%s %s %s (%s) from port %d once the firewall is enabled, and holdfast does not reorder rules"
                                         .formatted(
                                                 Clean.line(by),
-                                                surely ? "keeps" : "may keep",
+                                                surely ? "blocks" : "may block",
                                                 caller.network().shortest(),
                                                 Clean.line(caller.what(), 80),
                                                 port),
-                                "narrow or move that line, or put above it: " + rule(caller.network(), port));
+                                "narrow or move that line, or insert this rule above it: "
+                                        + rule(caller.network(), port));
                     case Reach.Answer.Unnamed() -> {
                         if (!reach.managed(port)) {
                             throw new Refusal(
-                                    "%s (%s) would lose port %d, which sshd waits on: the IP set 'management' opens 22 only, and no rule allows it"
+                                    "%s (%s) would lose access to SSH port %d: no rule allows it, and the IP set 'management' allows SSH only on port 22"
                                             .formatted(
                                                     caller.network().shortest(), Clean.line(caller.what(), 80), port),
-                                    "add to [RULES] of cluster.fw: " + rule(caller.network(), port));
+                                    "add to [RULES] in cluster.fw: " + rule(caller.network(), port));
                         }
                         missing.putIfAbsent(caller.network(), caller.what());
                     }
@@ -180,8 +185,9 @@ record Callers(
         for (Map.Entry<Cidr, String> one : missing.entrySet()) {
             if (one.getKey().prefix() == 0) {
                 throw new Refusal(
-                        "an IP set cannot hold %s (%s)".formatted(one.getKey().shortest(), one.getValue()),
-                        "name the networks that are meant in firewall.admin_networks");
+                        "an IP set cannot contain %s (%s)"
+                                .formatted(one.getKey().shortest(), one.getValue()),
+                        "list specific networks in firewall.admin_networks");
             }
             boolean covered = missing.keySet().stream()
                     .anyMatch(other -> other.covers(one.getKey()) && !other.equals(one.getKey()));

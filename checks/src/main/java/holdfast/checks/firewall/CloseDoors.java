@@ -25,8 +25,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Takes rules out of the way that let strangers in to what the IP set 'management' opens by itself: whoever must have access is
- * put into that set first.
+ * The fix that disables rules which open management ports to untrusted addresses. It first adds the networks that need
+ * access to the IP set 'management', which opens the same ports.
  */
 final class CloseDoors {
 
@@ -35,18 +35,19 @@ final class CloseDoors {
     static Remedy remedy(Enabled.Facts facts, Policy policy, List<OpenPort> doors) {
         if (new Enabled().judge(facts, policy) instanceof Verdict.Fail fail) {
             return refused(
-                    "nothing else would keep strangers out: " + fail.because(),
-                    "mend that first: holdfast fix --checks firewall.enabled");
+                    "firewall.enabled must pass first: " + fail.because(),
+                    "fix the firewall first: holdfast fix --checks firewall.enabled");
         }
         if (policy.firewall().adminNetworks().isEmpty()) {
             return refused(
-                    "the policy has no firewall.admin_networks: nobody but you, today, would stay in",
-                    "name there the networks that administrators come from, and scan again");
+                    "the policy sets no firewall.admin_networks, so other administrators would be locked out",
+                    "list the administrators' networks in firewall.admin_networks, then scan again");
         }
         if (!(facts.around() instanceof Reading.Known<Surroundings>(var around))
                 || !(facts.membership() instanceof Reading.Known<Membership>(var membership))) {
             return refused(
-                    "who must keep access is not known", "mend what keeps the node from answering, and scan again");
+                    "the addresses that must keep access could not be determined",
+                    "find out why the node did not respond, then scan again");
         }
         try {
             return steps(facts, policy, doors, around, membership);
@@ -67,7 +68,7 @@ final class CloseDoors {
         for (OpenPort door : doors) {
             if (door.through().isPresent()) {
                 throw new Refusal(
-                        "a NAT rule leads port %d to this service, and holdfast does not edit NAT rules"
+                        "a NAT rule redirects port %d to this service, and holdfast does not edit NAT rules"
                                 .formatted(door.through().get()),
                         "limit this rule to approved source addresses, or remove it: "
                                 + Clean.line(door.rule().orElse("see holdfast firewall can"), 200));
@@ -77,7 +78,7 @@ final class CloseDoors {
             boolean tcp = doors.stream().anyMatch(door -> door.port() == port && door.transport() == Transport.TCP);
             if (!tcp || !before.managed(port)) {
                 throw new Refusal(
-                        "the IP set 'management' does not open port %d: whom its rule is for only you can tell"
+                        "the IP set 'management' does not cover port %d, and holdfast cannot determine which clients need that port"
                                 .formatted(port),
                         "limit the rule for that port to a -source within firewall.admin_networks, or add the port to firewall.public_ports");
             }
@@ -90,8 +91,8 @@ final class CloseDoors {
         }
         if (inCluster.isEmpty() && inHost.isEmpty()) {
             throw new Refusal(
-                    "no rule of cluster.fw or host.fw lets them in, but one of somebody else, of a group, or a network in the IP set 'management'",
-                    "find it: holdfast firewall can ADDRESS PORT tells the rule of the kernel");
+                    "access is allowed by a security group, a network in the IP set 'management', or a rule outside cluster.fw and host.fw",
+                    "find the kernel rule that allows the connection: holdfast firewall can ADDRESS PORT");
         }
         List<Change> changes = new ArrayList<>();
         SwitchOff offCluster = new SwitchOff(Kind.CLUSTER, texts(inCluster));
@@ -119,16 +120,16 @@ final class CloseDoors {
                 .guarded()
                 .settlingWithin(EnableFirewall.SETTLE)
                 .noting(
-                        "The ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management' and to the node's own network.");
+                        "ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management' and to the node's local network");
         List<String> advice = new ArrayList<>();
         for (Rule rule :
                 Stream.concat(inHost.stream(), inCluster.stream()).distinct().toList()) {
             if (rule.parameter("source").isPresent()) {
                 advice.add(
-                        "%s allows it: if that is intended, add the source to firewall.admin_networks instead of the steps below"
+                        "%s allows this access: if that is intended, add its source to firewall.admin_networks and skip the steps below"
                                 .formatted(Clean.line(rule.where())));
                 steps = steps.noting(
-                        "%s is disabled. To keep it, add its source to firewall.admin_networks.",
+                        "%s will be disabled; to keep it, add its source to firewall.admin_networks",
                         Clean.line(rule.where()));
             }
         }
@@ -156,7 +157,7 @@ final class CloseDoors {
                 .formatted(Clean.line(rule.where()));
     }
 
-    /** The rules that let strangers in to a port; refuses where one of them does more than that. */
+    /** Returns the rules that open a port to untrusted addresses. Refuses if one of them has any other effect. */
     private static List<Rule> opening(FirewallFile file, int port, List<Cidr> strangers, Reach reach) throws Refusal {
         List<Rule> opening = new ArrayList<>();
         for (Rule rule : file.rules()) {
@@ -170,13 +171,13 @@ final class CloseDoors {
                 if (rule.parameter("iface").isPresent()
                         || rule.parameter("dest").isPresent()) {
                     throw new Refusal(
-                            "%s is for an interface or an address: whom it is for only you can tell"
+                            "%s applies to a specific interface or address, and holdfast cannot determine which clients need it"
                                     .formatted(rule.where()),
                             choice(rule));
                 }
                 if (!reach.isAboutManaged(rule)) {
                     throw new Refusal(
-                            "%s opens more than the IP set 'management' does: whom it is for only you can tell"
+                            "%s opens more ports than the IP set 'management' does, and holdfast cannot determine which clients need them"
                                     .formatted(rule.where()),
                             choice(rule));
                 }

@@ -30,17 +30,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Switches the firewall on without cutting anybody off: whoever must have access is let in first, by what is there or
- * by the IP set 'management', and nothing is switched while a rule or a port speaks against it.
+ * The fix that enables the firewall without locking out required clients. It first gives them access, through existing
+ * rules or the IP set 'management'. It refuses if a rule or a port in use makes the change unsafe.
  */
 final class EnableFirewall {
 
     static final String CLUSTER_FILE = "/etc/pve/firewall/cluster.fw";
 
-    /** The daemon looks every ten seconds, and it is not the only one that works then. */
+    /** The daemon reads its files every ten seconds, and may be slow while the node is busy. */
     static final Duration SETTLE = Duration.ofSeconds(30);
 
-    /** Lets only lines through that speak of the two files: of what else it prints, much is noise. */
+    /** Reports only the lines about the two files, because much of the other output is noise. */
     static final Change.Validate COMPILES =
             new Change.Validate("""
             if complaints=$(pve-firewall compile 2>&1 >/dev/null); then
@@ -52,26 +52,32 @@ final class EnableFirewall {
             else
                 printf '%s\\n' "$complaints"
                 false
-            fi""", "the firewall's files as Proxmox reads them").byHand("pve-firewall compile");
+            fi""", "the firewall configuration files").byHand("pve-firewall compile");
 
     private static final String ENABLE = "pvesh set /cluster/firewall/options --enable";
 
-    /** pve-firewall takes 2 for a minute from now; proxmox-firewall, the nftables back end, knows 0 and 1 alone. */
+    /**
+     * For pve-firewall, 2 means "enabled for the next minute". proxmox-firewall, the nftables back end, accepts only 0
+     * and 1.
+     */
     private static final String TRIAL =
-            "try it for a minute: %s 2\nwhen a new login works, keep it: %s 1".formatted(ENABLE, ENABLE);
+            "enable the firewall for a one-minute trial: %s 2\nif a new login works, enable it permanently: %s 1"
+                    .formatted(ENABLE, ENABLE);
 
     /**
-     * The daemon executes itself anew and loads the files within a second or two, instead of the ten that it would
-     * wait; its rules stay in force meanwhile. The time until the rollback is as much shorter. The other members wait their turn.
+     * The daemon re-executes itself and loads the files within two seconds instead of ten, while its rules stay active.
+     * A rollback can then start that much sooner. The other members load the files at their usual interval.
      */
-    static final Change.Reload AT_ONCE = new Change.Reload(
-            "systemctl try-reload-or-restart pve-firewall", "have pve-firewall read its files at once");
+    static final Change.Reload AT_ONCE =
+            new Change.Reload("systemctl try-reload-or-restart pve-firewall", "reload pve-firewall");
 
-    /** A daemon that hangs on {@code /etc/pve} is ended by force, and then its rules stay: they are unhooked. */
+    /**
+     * A daemon that hangs on {@code /etc/pve} is killed and leaves its rules loaded, so they are unhooked explicitly.
+     */
     private static final String UNHOOK =
             "; for t in iptables ip6tables; do for c in INPUT OUTPUT FORWARD; do while $t -D $c -j PVEFW-$c 2>/dev/null; do :; done; done; done";
 
-    /** Datagrams that servers wait for; other UDP sockets belong to clients. */
+    /** The UDP ports of servers. Other UDP sockets are assumed to belong to clients. */
     private static final Map<Integer, String> UDP = Map.of(
             53,
             "DNS",
@@ -94,7 +100,7 @@ final class EnableFirewall {
             51820,
             "WireGuard");
 
-    /** What people know a port by; the program's name says it for others. */
+    /** Well-known names of TCP ports. Other ports are described by their program's name. */
     private static final Map<Integer, String> TCP = Map.of(
             111,
             "portmapper",
@@ -138,13 +144,13 @@ final class EnableFirewall {
     static Remedy remedy(Enabled.Facts facts, Policy policy) {
         if (facts.around() instanceof Reading.Unknown<Surroundings>(var why)) {
             return refused(
-                    "who must keep access is not known: " + why,
-                    "mend what keeps the node from answering, and scan again");
+                    "the addresses that must keep access could not be determined: " + why,
+                    "find out why the node did not respond, then scan again");
         }
         if (facts.membership() instanceof Reading.Unknown<Membership>(var why)) {
             return refused(
-                    "the cluster's members are not known: " + why,
-                    "mend what keeps the node from answering, and scan again");
+                    "the cluster members could not be determined: " + why,
+                    "find out why the node did not respond, then scan again");
         }
         return new EnableFirewall(facts, policy, value(facts.around()), value(facts.membership())).remedy();
     }
@@ -173,7 +179,7 @@ final class EnableFirewall {
         refuseBypass();
         if (facts.traffic() instanceof Reading.Unknown<Traffic>(var why)) {
             throw new Refusal(
-                    "the connections that are in use could not be listed: " + why,
+                    "the established connections could not be listed: " + why,
                     "check that this works on the node: ss -tn state established");
         }
         Traffic traffic = value(facts.traffic());
@@ -184,7 +190,7 @@ final class EnableFirewall {
         inUse.refuseInterruptions(traffic);
 
         List<Change> changes = new ArrayList<>();
-        // Where the firewall is on already, what is written to cluster.fw is in force within ten seconds.
+        // If the firewall is already enabled, a change to cluster.fw takes effect within ten seconds.
         boolean live = facts.clusterLive();
         if (!additions.isEmpty()) {
             changes.add(new Change.EditFile(CLUSTER_FILE, new AddManagement(additions), live));
@@ -194,7 +200,8 @@ final class EnableFirewall {
         }
         boolean ignoredEnable = !on && !live && ignoredOption("enable");
         if (ignoredEnable) {
-            // The same in words that Proxmox reads, so that the validation does not stumble over what goes anyway.
+            // Rewrite the value in valid syntax, so that validation does not fail on a line that is about to be
+            // replaced.
             changes.add(new Change.EditFile(CLUSTER_FILE, new SetOption(Kind.CLUSTER, "enable", "0"), false));
         }
         if (tooWeak || (!live && ignoredOption("policy_in"))) {
@@ -210,8 +217,7 @@ final class EnableFirewall {
             changes.add(new Change.EditFile(CLUSTER_FILE, new SetOption(Kind.CLUSTER, "enable", "1"), true)
                     .byHand(
                             nftables
-                                    ? "keep a console open, since with nftables there is no trial: %s 1"
-                                            .formatted(ENABLE)
+                                    ? "keep a console open, because nftables has no trial mode: %s 1".formatted(ENABLE)
                                     : TRIAL));
         }
         tryOut(changes);
@@ -228,12 +234,12 @@ final class EnableFirewall {
         }
         if (changes.isEmpty()) {
             throw new Refusal(
-                    "the files say what the policy wants and the services run, yet the kernel does something else",
-                    "journalctl -u pve-firewall -n 50 says what keeps the rules from being loaded");
+                    "the configuration meets the policy and the services are running, but the kernel's rules differ",
+                    "find out why the rules are not loaded: journalctl -u pve-firewall -n 50");
         }
         boolean hooked = facts.ipv4() instanceof Reading.Known<ProxmoxChains>(var kernel) && kernel.hooked();
         if (!nftables && !hooked && !traffic.settings().isEmpty()) {
-            // First, so that it is undone last: the daemon has to have stopped by then.
+            // Added first so that it is undone last, after the daemon has stopped.
             changes.addFirst(KernelSettings.restored(
                     traffic, nodeName(membership), callers.ownAddress().filter(own -> membership.clustered())));
         }
@@ -245,14 +251,14 @@ final class EnableFirewall {
         steps = notes(clusterWide ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps, inUse.reach(), additions);
         if (inUse.endangersNat(traffic)) {
             steps = steps.noting(
-                    "%s uses NAT. A guest behind it with firewall=1 will need a conntrack zone there: %s",
+                    "%s uses NAT, so a guest behind it with firewall=1 will need a conntrack zone on that node: %s",
                     nodeName(membership), InUse.CONNTRACK_ZONE);
         }
         List<Cidr> unapproved = inUse.unapprovedClients(traffic, additions);
         return unapproved.isEmpty()
                 ? steps
                 : steps.noting(
-                        "These addresses use SSH or the API now and will be blocked, unless you add them to firewall.admin_networks: %s.",
+                        "these addresses currently use SSH or the API, and will be blocked unless you add them to firewall.admin_networks: %s",
                         unapproved.stream().limit(12).map(Cidr::shortest).collect(Collectors.joining(", ")));
     }
 
@@ -268,7 +274,7 @@ final class EnableFirewall {
         }
     }
 
-    /** Should rules cost the cluster its quorum, its files could not be put back: then the rules have to go. */
+    /** If the rules break quorum, the files in /etc/pve cannot be restored. The rules must then be unloaded instead. */
     static void rescue(Enabled.Facts facts, List<Change> changes) {
         String active = Stream.of(
                         facts.pveFirewall().equals("active") ? "pve-firewall.service" : "",
@@ -279,7 +285,7 @@ final class EnableFirewall {
             changes.add(new Change.Rescue(
                     "timeout 30 systemctl stop " + active + UNHOOK,
                     "systemctl start " + active,
-                    "take this node's rules away while /etc/pve cannot be written"));
+                    "unload this node's firewall rules if /etc/pve is not writable"));
         }
     }
 
@@ -291,14 +297,14 @@ final class EnableFirewall {
     static String nodeName(Membership membership) throws Refusal {
         if (!membership.nodeName().matches("[A-Za-z0-9]([A-Za-z0-9-]{0,61})")) {
             throw new Refusal(
-                    "'%s' is no name that Proxmox gives to a node, and its host.fw is found by that name"
+                    "'%s' is not a valid Proxmox VE node name, so its host.fw cannot be located"
                             .formatted(Clean.line(membership.nodeName(), 60)),
                     "pvesh set /nodes/localhost/firewall/options --enable 1");
         }
         return membership.nodeName();
     }
 
-    /** A rule of somebody else in INPUT that lets all in makes Proxmox's chains, which come behind it, worthless. */
+    /** Refuses if a third-party rule in INPUT accepts all traffic before it reaches the Proxmox VE chains. */
     private void refuseBypass() throws Refusal {
         if (nftables) {
             if (facts.nftables() instanceof Reading.Known<ProxmoxChains>(var table)) {
@@ -312,13 +318,13 @@ final class EnableFirewall {
             switch (reading) {
                 case Reading.Unknown<ProxmoxChains>(var why) ->
                     throw new Refusal(
-                            "the rules in the kernel could not be read: " + why, "iptables-save says what is wrong");
+                            "the kernel's firewall rules could not be read: " + why, "show the error: iptables-save");
                 case Reading.Known<ProxmoxChains>(var kernel) -> {
                     if (kernel.bypass().isPresent()) {
                         throw new Refusal(
-                                "a rule that is not Proxmox's lets everything in before its own are asked: "
+                                "a third-party rule accepts traffic from any address before the Proxmox VE rules apply: "
                                         + kernel.bypass().get(),
-                                "find out who adds it (iptables-legacy -S INPUT), and take it out there");
+                                "find the program that adds the rule, and remove the rule there: iptables-legacy -S INPUT");
                     }
                     refuseOpen(kernel.open());
                 }
@@ -329,13 +335,16 @@ final class EnableFirewall {
     private static void refuseOpen(Optional<String> rule) throws Refusal {
         if (rule.isPresent()) {
             throw new Refusal(
-                    "whom the rule is for that lets everybody in only you can tell: " + rule.get(),
-                    "find it: grep -rn 'IN ACCEPT' /etc/pve/firewall/cluster.fw /etc/pve/local/host.fw",
-                    "give it a -source or a -dport, or take it out: Datacenter or node, Firewall");
+                    "a rule accepts traffic from any address, and holdfast cannot determine which clients need it: "
+                            + rule.get(),
+                    "find the rule: grep -rn 'IN ACCEPT' /etc/pve/firewall/cluster.fw /etc/pve/local/host.fw",
+                    "add a -source or -dport to the rule, or remove it, under Firewall for the datacenter or the node");
         }
     }
 
-    /** An edit that cannot be made is a refusal now, not a failure in the middle. */
+    /**
+     * Applies the edits in memory, so that an impossible edit is refused now and does not fail halfway through the fix.
+     */
     private void tryOut(List<Change> changes) throws Refusal {
         Map<String, Optional<String>> texts = new LinkedHashMap<>();
         for (Change change : changes) {
@@ -364,7 +373,7 @@ final class EnableFirewall {
         }
         String file = around.unitFiles().getOrDefault(unit, "");
         if (file.isEmpty()) {
-            throw new Refusal("there is no service %s on this node".formatted(unit), "apt install " + unit);
+            throw new Refusal("the service %s does not exist on this node".formatted(unit), "apt install " + unit);
         }
         boolean masked = file.startsWith("masked");
         String runtime = file.endsWith("-runtime") ? " --runtime" : "";
@@ -373,7 +382,7 @@ final class EnableFirewall {
                 : file.startsWith("enabled") ? "systemctl stop " + unit : "systemctl disable --now " + unit;
         changes.add(new Change.Run(
                 (masked ? "systemctl unmask%s %s && ".formatted(runtime, unit) : "") + "systemctl enable --now " + unit,
-                "start %s, now and at every boot".formatted(unit),
+                "start %s and enable it at boot".formatted(unit),
                 undo,
                 List.of(),
                 Duration.ofSeconds(60)));
@@ -389,12 +398,12 @@ final class EnableFirewall {
                         && kernel.hostChain());
     }
 
-    /** The service runs without having loaded its rules. Stopping it takes them out again. */
+    /** For a service that runs but has not loaded its rules. Stopping the service unloads them again. */
     private Change reload() {
         return nftables
                 ? new Change.Run(
                                 "nft list chain inet proxmox-firewall input >/dev/null 2>&1 || systemctl restart proxmox-firewall",
-                                "start proxmox-firewall anew, so that it loads its rules",
+                                "restart proxmox-firewall to load its rules",
                                 "systemctl stop proxmox-firewall",
                                 List.of(),
                                 Duration.ofSeconds(60))
@@ -403,7 +412,7 @@ final class EnableFirewall {
                                 """
                         loaded() { "$1" -t filter | grep -qx -e '-A PVEFW-INPUT -j PVEFW-HOST-IN'; }
                         { loaded iptables-save && loaded ip6tables-save; } || systemctl reload-or-restart pve-firewall""",
-                                "have pve-firewall load its rules",
+                                "reload pve-firewall to load its rules",
                                 "systemctl stop pve-firewall",
                                 List.of(),
                                 Duration.ofSeconds(60))
@@ -412,31 +421,31 @@ final class EnableFirewall {
 
     private Remedy.Steps notes(Remedy.Steps steps, Reach reach, List<Entry> additions) {
         Remedy.Steps noted = steps.noting(
-                "A connection that is open now survives only if the kernel has kept track of it; every new one has to be allowed.");
+                "existing connections survive only if the kernel tracks them, and new connections need a rule that allows them");
         if (!facts.clusterOn()) {
             noted = noted.noting(
-                    "Guests that have a firewall of their own, and a network card with firewall=1, get it at the same moment.");
+                    "the firewall also takes effect for guests that have their own firewall enabled and a network device with firewall=1");
         }
         String out = cluster.options().getOrDefault("policy_out", "ACCEPT");
         if (!out.equalsIgnoreCase("ACCEPT")) {
             noted = noted.noting(
-                    "cluster.fw says policy_out: %s: what the nodes themselves ask for (names, time, updates, storage) ends too, unless a rule allows it.",
+                    "cluster.fw sets policy_out: %s, so the nodes' outbound traffic (DNS, NTP, updates, storage) is also blocked unless a rule allows it",
                     out.toUpperCase(Locale.ROOT));
         }
         if (policy.firewall().adminNetworks().isEmpty()) {
             noted = noted.noting(
-                    "The policy names no firewall.admin_networks: beside the rules that are there, %s in.",
+                    "the policy sets no firewall.admin_networks: apart from existing rules, %s access",
                     additions.isEmpty()
-                            ? "only the node's own network is let"
-                            : "only the node's own network and what is added are let");
+                            ? "only the node's local network has"
+                            : "only the node's local network and the added addresses have");
         }
         Optional<Entry> client = additions.stream()
                 .filter(entry -> around.client().filter(entry.network()::equals).isPresent())
-                .filter(entry -> entry.why().equals("where holdfast came from"))
+                .filter(entry -> entry.why().equals("holdfast controller"))
                 .findFirst();
         if (client.isPresent()) {
             noted = noted.noting(
-                    "%s, where this run comes from, belongs to no admin network and stays in the IP set 'management' until somebody takes it out.",
+                    "this machine's address %s is in no admin network, and stays in the IP set 'management' until you remove it",
                     client.get().network().shortest());
         }
         List<String> closed = around.listeners().stream()
@@ -446,13 +455,13 @@ final class EnableFirewall {
                 .toList();
         if (!closed.isEmpty()) {
             noted = noted.noting(
-                    "No rule lets anybody in to %s%s: they will answer to this node alone until there is one.",
+                    "no rule allows access to %s%s, so these ports will be reachable only from the node itself",
                     Clean.line(closed.stream().limit(12).collect(Collectors.joining(", "))),
                     Plural.more(closed.size(), 12));
         }
         if (nftables && around.insecureMigration()) {
             noted = noted.noting(
-                    "Guests move unencrypted here, and with nftables the ports 60000 to 60050 need a rule of their own.");
+                    "insecure migration is configured, and with nftables, ports 60000 to 60050 need a separate rule");
         }
         return noted;
     }

@@ -30,33 +30,40 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The firewall is switched on for the datacenter and the node, its service runs, and the kernel has its rules. */
+/**
+ * Checks that the firewall is enabled for the datacenter and the node, its service is running, and its rules are
+ * loaded.
+ */
 @CheckInfo(
-        title = "The firewall is on and its rules are loaded",
-        problem = "The firewall is off, on trial, or lets too much in",
+        title = "The firewall is enabled and its rules are loaded",
+        problem = "The firewall is disabled, in trial mode, or too permissive",
         severity = Severity.HIGH,
         tags = {"network"},
         references = {
             "Proxmox VE Administration Guide, Firewall",
-            "pve-firewall PVE/Firewall.pm: parse_clusterfw_option, an epoch in enable counts for 60 s",
+            "pve-firewall PVE/Firewall.pm: parse_clusterfw_option, a timestamp in enable is valid for 60 s",
             "HomeSecExplorer Proxmox Hardening Guide 1.2.4"
         })
 public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
-    /** {@code enable: EPOCH} is Proxmox's own trial: on for this many seconds after that moment. */
+    /**
+     * {@code enable: EPOCH} is Proxmox VE's trial mode: the firewall is enabled for this many seconds after that time.
+     */
     private static final long TRIAL_SECONDS = 60;
 
     /**
-     * @param clusterText cluster.fw; empty when there is none, which means all defaults
+     * The firewall state of a node.
+     *
+     * @param clusterText cluster.fw; empty if it does not exist, which means all defaults
      * @param hostText host.fw, likewise
      * @param pveFirewall the ActiveState of pve-firewall.service
      * @param proxmoxFirewall the ActiveState of proxmox-firewall.service, the nftables back end
      * @param ipv4 the iptables rules
-     * @param ipv6 the ip6tables rules; empty where the node has no IPv6 address that others can reach
-     * @param otherBackEnd whether proxmox-firewall is installed: without it pve-firewall ignores {@code nftables: 1}
+     * @param ipv6 the ip6tables rules; empty if the node has no reachable IPv6 address
+     * @param otherBackEnd whether proxmox-firewall is installed: without it, pve-firewall ignores {@code nftables: 1}
      * @param nftables the table inet proxmox-firewall
-     * @param now the node's own time, which its trial is measured by
-     * @param around what a fix has to know; a failure is one without it too
+     * @param now the node's time, which determines when a trial ends
+     * @param around needed only for the fix, so the check can fail without it
      * @param traffic likewise
      * @param membership likewise
      */
@@ -98,7 +105,10 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     read);
         }
 
-        /** Which of the two programs makes the node's rules (pve-firewall, get_nftables_option). */
+        /**
+         * Whether proxmox-firewall generates the node's rules instead of pve-firewall (pve-firewall,
+         * get_nftables_option).
+         */
         boolean usesNftables() {
             return otherBackEnd
                     && host().flatMap(file -> file.number("nftables")).orElse(0L) == 1;
@@ -111,22 +121,22 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     : Stream.concat(Stream.of(ipv4), ipv6.stream()).toList();
         }
 
-        /** What cluster.fw says: 0, 1, or the beginning of a trial. */
+        /** The value in cluster.fw: 0, 1, or the start time of a trial. */
         long enable() {
             return cluster().flatMap(file -> file.number("enable")).orElse(0L);
         }
 
-        /** Whether it is on for good. */
+        /** Whether the firewall is permanently enabled for the datacenter. */
         boolean clusterOn() {
             return enable() == 1;
         }
 
-        /** Whether what is written to cluster.fw takes effect at once, if only for a trial's minute. */
+        /** Whether changes to cluster.fw take effect immediately, even if only during a trial. */
         boolean clusterLive() {
             return enable() == 1 || (enable() > 1 && enable() + TRIAL_SECONDS >= now.getEpochSecond());
         }
 
-        /** The input policy that cluster.fw names. */
+        /** The input policy that cluster.fw sets. */
         InputPolicy configured() {
             return cluster()
                     .flatMap(file -> Optional.ofNullable(file.options().get("policy_in")))
@@ -154,13 +164,13 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         String active(String id) {
             ServiceState service = services.get(id);
             if (service == null) {
-                throw new IllegalArgumentException("systemd says nothing of " + id);
+                throw new IllegalArgumentException("systemd did not report the state of " + id);
             }
             return service.active();
         }
     }
 
-    /** Whoever is a member must not be shut out. */
+    /** Also reads the membership, because the fix must not lock out any member. */
     private static final Probe<Facts> PROBE =
             Probe.both(STATE, Probe.attempt(Membership.PROBE), (facts, membership) -> facts.with(membership));
 
@@ -176,7 +186,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     private static Facts parse(Read read, KernelRules rules) {
         Sections sections = read.sections();
         if (sections.section("finished").isEmpty()) {
-            throw new IllegalArgumentException("the answers about the firewall are not complete");
+            throw new IllegalArgumentException("the output of the firewall probe is incomplete");
         }
         return new Facts(
                 file(sections, "cluster.fw"),
@@ -187,7 +197,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 rules.speaksIpv6() ? Optional.of(rules.iptablesChains(true)) : Optional.empty(),
                 sections.section("back-end")
                         .orElseThrow(
-                                () -> new IllegalArgumentException("the answers about the firewall are not complete"))
+                                () -> new IllegalArgumentException("the output of the firewall probe is incomplete"))
                         .ok(),
                 nftables(sections, rules),
                 Instant.ofEpochSecond(sections.section("now")
@@ -195,7 +205,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                         .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"))),
                 Surroundings.parse(sections, rules, read.services()),
                 Traffic.parse(rules.sections()),
-                Reading.unknown("they were not asked for"));
+                Reading.unknown("not queried"));
     }
 
     private static Optional<String> file(Sections sections, String name) {
@@ -220,7 +230,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     @Override
     public Verdict judge(Facts facts, Policy policy) {
         if (!policy.firewall().enabled()) {
-            return pass("the policy does not ask for the firewall");
+            return pass("the policy does not require the firewall");
         }
         List<String> evidence = evidence(facts);
         return switchedOff(facts, evidence)
@@ -232,7 +242,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 .or(() -> members(facts))
                 .or(() -> unrecognized(facts))
                 .orElseGet(() -> pass(
-                        "on for the datacenter and this node, %s rules loaded, input policy %s",
+                        "the firewall is enabled for the datacenter and this node, %s rules are loaded, and the input policy is %s",
                         facts.usesNftables() ? "nftables" : "iptables", facts.configured()));
     }
 
@@ -245,16 +255,16 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         return lines.isEmpty() ? Optional.empty() : Optional.of(Verdict.unrecognized(lines));
     }
 
-    /** The kernel's own words are worth a pass only from a node that answered whole: /etc/pve hangs as a whole too. */
+    /** A pass requires complete output: if /etc/pve hangs, all of its files are affected. */
     private static Optional<Verdict> members(Facts facts) {
         return switch (facts.membership().then(Membership::members)) {
             case Reading.Known<Membership.Members>(var members) -> Optional.empty();
             case Reading.Unknown<Membership.Members>(var why) ->
-                Optional.of(unknown("the firewall is on, but who the node's cluster is could not be read: %s", why));
+                Optional.of(unknown("the firewall is enabled, but the cluster membership could not be read: %s", why));
         };
     }
 
-    /** REJECT tells the sender, DROP does not; both keep it out. */
+    /** REJECT notifies the sender and DROP does not, but both block the traffic. */
     static boolean weaker(InputPolicy is, InputPolicy wanted) {
         return is.compareTo(wanted) < 0 && !(is == InputPolicy.REJECT && wanted == InputPolicy.DROP);
     }
@@ -265,8 +275,8 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             long left = enable + TRIAL_SECONDS - facts.now().getEpochSecond();
             return Optional.of(fail(
                             left > 0
-                                    ? "the firewall is on for a trial only, for %d more seconds"
-                                    : "the firewall is off: its trial ended %d seconds ago",
+                                    ? "the firewall is enabled only for a trial, which ends in %d seconds"
+                                    : "the firewall is disabled: its trial ended %d seconds ago",
                             Math.abs(left))
                     .comparedOn(left > 0 ? "trial-running" : "trial-ended")
                     .expected("enable: 1 in cluster.fw")
@@ -278,18 +288,19 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     .filter(line -> line.toLowerCase(Locale.ROOT).contains("enable"))
                     .toList();
             String why = facts.cluster().isEmpty()
-                    ? "there is no cluster.fw"
+                    ? "cluster.fw does not exist"
                     : !ignored.isEmpty()
-                            ? "Proxmox ignores %s of cluster.fw: only 0 and 1 mean something".formatted(ignored.get(0))
-                            : "cluster.fw does not say enable: 1";
-            return Optional.of(fail("the firewall is off for the whole datacenter: %s", why)
+                            ? "Proxmox VE ignores an invalid value in cluster.fw (%s): use 0 or 1"
+                                    .formatted(ignored.get(0))
+                            : "cluster.fw does not set enable: 1";
+            return Optional.of(fail("the firewall is disabled for the datacenter: %s", why)
                     .comparedOn("datacenter-disabled")
                     .expected("enable: 1 in cluster.fw")
-                    .actual(facts.cluster().isEmpty() ? "no cluster.fw" : "off")
+                    .actual(facts.cluster().isEmpty() ? "no cluster.fw" : "disabled")
                     .evidence(evidence));
         }
         if (facts.host().flatMap(file -> file.number("enable")).orElse(1L) == 0) {
-            return Optional.of(fail("the firewall is off on this node: host.fw says enable: 0")
+            return Optional.of(fail("the firewall is disabled on this node: host.fw sets enable: 0")
                     .comparedOn("node-disabled")
                     .expected("enable: 1, or no such line in host.fw")
                     .actual("enable: 0")
@@ -309,11 +320,12 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 case Reading.Known<ProxmoxChains>(var table) ->
                     table.hooked()
                             ? table.open().map(rule -> open("nftables", rule, evidence))
-                            : Optional.of(fail("switched on, but the kernel has no table inet proxmox-firewall")
-                                    .comparedOn("table-missing")
-                                    .expected("the table in the kernel")
-                                    .actual("no such table")
-                                    .evidence(evidence));
+                            : Optional.of(
+                                    fail("the firewall is enabled, but the nftables table inet proxmox-firewall is not loaded")
+                                            .comparedOn("table-missing")
+                                            .expected("the table in the kernel")
+                                            .actual("no such table")
+                                            .evidence(evidence));
             };
         }
         if (!facts.pveFirewall().equals("active")) {
@@ -324,7 +336,9 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     }
 
     private static Verdict stopped(String unit, String state, List<String> evidence) {
-        return fail("switched on, but %s is %s: no rules are in force", unit, state.isEmpty() ? "not there" : state)
+        return fail(
+                        "the firewall is enabled, but %s is %s, so no rules are active",
+                        unit, state.isEmpty() ? "missing" : state)
                 .comparedOn("service-inactive", unit)
                 .expected(unit + " active")
                 .actual(state)
@@ -338,7 +352,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             case Reading.Known<ProxmoxChains>(var kernel) -> {
                 if (kernel.hooked() && kernel.bypass().isPresent()) {
                     yield Optional.of(fail(
-                                    "a rule before Proxmox's own lets everybody in (%s): %s",
+                                    "a rule before the Proxmox VE chains accepts traffic from any address (%s): %s",
                                     family, kernel.bypass().get())
                             .comparedOn("bypass-rule", family, kernel.bypass().get())
                             .expected("INPUT begins with PVEFW-INPUT")
@@ -347,14 +361,14 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 }
                 if (!kernel.hooked() || !kernel.hostChain()) {
                     yield Optional.of(fail(
-                                    "switched on, but the kernel has no %s rules of it (%s)",
+                                    "the firewall is enabled, but its %s rules are not loaded (%s)",
                                     family,
                                     kernel.hooked()
                                             ? "PVEFW-HOST-IN is not reached"
-                                            : "INPUT does not lead to PVEFW-INPUT")
+                                            : "INPUT does not jump to PVEFW-INPUT")
                             .comparedOn("rules-not-loaded", family)
                             .expected("PVEFW-INPUT and PVEFW-HOST-IN in the kernel")
-                            .actual("not there")
+                            .actual("missing")
                             .evidence(evidence));
                 }
                 yield kernel.open().map(rule -> open(family, rule, evidence));
@@ -363,9 +377,9 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     }
 
     private static Verdict open(String family, String rule, List<String> evidence) {
-        return fail("a rule of the firewall lets everybody in to every port (%s): %s", family, rule)
+        return fail("a firewall rule allows any address to reach every port (%s): %s", family, rule)
                 .comparedOn("accept-all-rule", family, rule)
-                .expected("rules that name a source or a port")
+                .expected("rules that specify a source or a port")
                 .actual(rule)
                 .evidence(evidence);
     }
@@ -377,7 +391,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     reading instanceof Reading.Known<ProxmoxChains>(var kernel) ? kernel.policy() : Optional.empty();
             if (loaded.isEmpty()) {
                 return Optional.of(unknown(
-                        "the last rule of %s is not understood: what happens to packets that no rule names is not known",
+                        "the last rule of %s is not recognized, so the effective input policy is unknown",
                         facts.usesNftables() ? "cluster-in" : "PVEFW-HOST-IN"));
             }
             if (loaded.get() == InputPolicy.ACCEPT) {
@@ -385,7 +399,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             }
         }
         if (weaker(inForce, policy.firewall().inputPolicy())) {
-            return Optional.of(fail("what no rule names is let in: the input policy is %s", inForce)
+            return Optional.of(fail("traffic that matches no rule is allowed: the input policy is %s", inForce)
                     .comparedOn("input-policy", inForce.name())
                     .comparedOn(
                             "required-input-policy",
@@ -413,7 +427,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 .map(option -> option.getKey() + ": " + option.getValue())
                 .sorted()
                 .toList();
-        return (options.isEmpty() ? "nothing about it" : String.join(", ", options))
+        return (options.isEmpty() ? "no relevant options" : String.join(", ", options))
                 + (file.ignored().isEmpty() ? "" : "; ignored " + String.join("; ", file.ignored()));
     }
 
@@ -421,11 +435,11 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         return switch (reading) {
             case Reading.Unknown<ProxmoxChains>(var why) -> why;
             case Reading.Known<ProxmoxChains>(var kernel) ->
-                "INPUT leads to PVEFW-INPUT: %s, on to PVEFW-HOST-IN: %s, then %s"
+                "INPUT jumps to PVEFW-INPUT: %s, PVEFW-HOST-IN is reached: %s, input policy: %s"
                         .formatted(
                                 kernel.hooked() ? "yes" : "no",
                                 kernel.hostChain() ? "yes" : "no",
-                                kernel.policy().map(InputPolicy::toString).orElse("not told"));
+                                kernel.policy().map(InputPolicy::toString).orElse("unknown"));
         };
     }
 

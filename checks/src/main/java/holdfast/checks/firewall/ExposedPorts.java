@@ -24,10 +24,10 @@ import java.util.stream.Collectors;
 /** Finds the services that unapproved addresses reach, or may reach. */
 final class ExposedPorts {
 
-    /** UDP services that answer without authentication. */
+    /** UDP services that respond without authentication. */
     private static final Set<Integer> UNPROTECTED = Set.of(53, 69, 111, 161, 514, 4789);
 
-    /** A share of the internet that is larger than any company's networks together. */
+    /** A share of the internet that is larger than all networks of any single company. */
     private static final double MANY = 1 / 128.0;
 
     private static final double MANY_IPV6 = 1 / 8192.0;
@@ -35,7 +35,11 @@ final class ExposedPorts {
     private static final Cidr INTERNET = Cidr.parse("0.0.0.0/0").orElseThrow();
     private static final Cidr INTERNET_IPV6 = Cidr.parse("2000::/3").orElseThrow();
 
-    /** @param direct whether it is on this node */
+    /**
+     * A service to examine.
+     *
+     * @param direct whether it runs on this node
+     */
     private record Service(Transport transport, int port, String owner, boolean direct, boolean loopback) {}
 
     private final PacketFilter filter;
@@ -72,7 +76,7 @@ final class ExposedPorts {
         }
     }
 
-    /** In an order that does not depend on the order of the sockets. */
+    /** Returns the open ports, in an order that does not depend on the order of the sockets. */
     List<OpenPort> open() {
         return sorted(open);
     }
@@ -148,7 +152,11 @@ final class ExposedPorts {
         return new OpenPort(service.transport(), service.port(), service.owner(), through, who, isMost(who), rule);
     }
 
-    /** @param more a share of the internet that is added to these addresses */
+    /**
+     * Whether these addresses are a finding under the policy.
+     *
+     * @param more a share of the internet that is added to these addresses
+     */
     private boolean counts(AddressSet untrusted, double more) {
         return narrow ? !untrusted.isEmpty() : share(untrusted) + more > many(untrusted.isIpv6());
     }
@@ -167,7 +175,7 @@ final class ExposedPorts {
 
     private static String words(AddressSet who) {
         if (who.isEmpty()) {
-            return "nobody";
+            return "not reachable";
         }
         List<Cidr> networks = who.networks(7);
         return (isMost(who) ? "most of the internet, such as " : "")

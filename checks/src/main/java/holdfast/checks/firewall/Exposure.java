@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Only approved networks can connect to the node's services, according to the rules in the kernel. */
+/** Checks that only approved networks can connect to the node's services, according to the rules in the kernel. */
 @CheckInfo(
         title = "Node services are not reachable from untrusted networks",
         problem = "Node services are reachable from untrusted networks",
@@ -43,8 +43,10 @@ import java.util.stream.Stream;
 public final class Exposure implements Check.OfNode<Exposure.Facts> {
 
     /**
-     * @param firewall what the firewall's files say, and who is around
-     * @param filter what the kernel holds
+     * The firewall configuration and the loaded rules.
+     *
+     * @param firewall the firewall's files and the node's network environment
+     * @param filter the rules in the kernel
      */
     record Facts(Enabled.Facts firewall, Reading<PacketFilter> filter) {}
 
@@ -61,10 +63,11 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
     @Override
     public Verdict judge(Facts facts, Policy policy) {
         if (!policy.firewall().enabled()) {
-            return pass("the policy does not ask for the firewall");
+            return pass("the policy does not require the firewall");
         }
         return switch (facts.filter()) {
-            case Reading.Unknown<PacketFilter>(var why) -> unknown("the kernel's rules could not be read: %s", why);
+            case Reading.Unknown<PacketFilter>(var why) ->
+                unknown("the kernel's firewall rules could not be read: %s", why);
             case Reading.Known<PacketFilter>(var filter) ->
                 switch (expected(facts.firewall(), policy)
                         .then(expected -> facts.firewall()
@@ -96,8 +99,8 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                                                     around.names().get(address)))
                                             .stream())
                                     .forEach(expected::add);
-                            // Proxmox lets the node's own networks in, whatever the rules say: that of one address, or
-                            // with nftables of all.
+                            // Proxmox VE always allows the node's local networks: that of one address, or with nftables
+                            // those of all addresses.
                             facts.cluster().stream()
                                     .flatMap(file ->
                                             Optional.ofNullable(file.aliases().get("local_network")).stream())
@@ -126,8 +129,8 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
             return failure(open)
                     .expected(
                             narrow
-                                    ? "administrators, members and storage alone"
-                                    : "not everybody; firewall.admin_networks of the policy says who may")
+                                    ? "access for administrators, members and storage only"
+                                    : "not open to the internet; firewall.admin_networks in the policy lists the approved networks")
                     .actual(open.stream()
                             .map(port -> port.service() + " from " + port.callers())
                             .distinct()
@@ -138,7 +141,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
         if (!ports.doubtful().isEmpty()) {
             OpenPort first = ports.doubtful().getFirst();
             return unknown(
-                            "whether %s can reach %s is not known: it depends on %s",
+                            "cannot determine whether %s can reach %s: it depends on %s",
                             first.callers(),
                             first.service(),
                             first.rule().map(rule -> Clean.line(rule, 200)).orElse("more rules than can be evaluated"))
@@ -157,7 +160,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                 exempt.isEmpty() ? "" : ", except firewall.public_ports " + exempt);
     }
 
-    /** One sentence for each group of addresses, the widest first. */
+    /** Builds one clause for each group of addresses, the widest first. */
     private static Verdict.Fail failure(List<OpenPort> open) {
         Map<String, Set<String>> services = new LinkedHashMap<>();
         open.forEach(port -> services.computeIfAbsent(port.callers(), who -> new LinkedHashSet<>())
@@ -168,8 +171,8 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                 .collect(Collectors.joining("; "));
         String rule = open.getFirst()
                 .rule()
-                .map(text -> " (by " + Clean.line(text, 200) + ")")
-                .orElse(" (no rule stands in the way)");
+                .map(text -> " (allowed by " + Clean.line(text, 200) + ")")
+                .orElse(" (no rule blocks it)");
         return FaultId.addTo(fail("%s%s", sentence, rule), open.stream().map(OpenPort::id));
     }
 }

@@ -16,21 +16,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A structured edit of cluster.fw or host.fw. Every rule, comment, blank line and their order stay; a file in which
- * Proxmox's parser and a reader's eye see different things is not edited.
+ * A structured edit of cluster.fw or host.fw. It preserves every rule, comment and blank line, and their order. A file
+ * that Proxmox VE parses differently from how it appears to a reader is not edited.
  */
 sealed interface FirewallEdit extends Edit {
 
-    /** The set whose members may reach SSH, the API, the consoles and the migration's ports. */
+    /** The IP set whose members may reach SSH, the API, the consoles and the migration ports. */
     String MANAGEMENT = "management";
 
-    /** pmxcfs holds no larger file. */
+    /** The maximum file size in pmxcfs. */
     int LARGEST = 1 << 20;
 
-    /** The file that it is for. */
+    /** The file that this edit applies to. */
     Kind kind();
 
-    /** The edited text of a file that was found to be in order. */
+    /** Returns the edited text of a file that has passed validation. */
     String edited(FirewallLines lines) throws EditException;
 
     @Override
@@ -40,13 +40,13 @@ sealed interface FirewallEdit extends Edit {
         String edited = edited(lines);
         if (bytes(edited) > LARGEST) {
             throw new EditException(
-                    "%s would grow beyond 1 MiB, which /etc/pve does not hold: take out what is not needed any more",
+                    "%s would exceed the 1 MiB limit of /etc/pve: remove entries that are no longer needed",
                     kind().file);
         }
         return edited;
     }
 
-    /** How long a text is in UTF-8. */
+    /** Returns the length of a text in UTF-8. */
     private static long bytes(String text) {
         return text.codePoints()
                 .mapToLong(point -> point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4)
@@ -56,34 +56,35 @@ sealed interface FirewallEdit extends Edit {
     private static FirewallLines inOrder(Kind kind, String text) throws EditException {
         if (bytes(text) > LARGEST) {
             throw new EditException(
-                    "%s is larger than 1 MiB: this is no firewall file; look at what wrote it", kind.file);
+                    "%s is larger than 1 MiB and cannot be a valid firewall file: check which program wrote it",
+                    kind.file);
         }
         FirewallLines lines = FirewallLines.of(kind, text);
         for (Line line : lines.all()) {
             if (line.raw().indexOf('\0') >= 0 || line.raw().indexOf('\uFFFD') >= 0) {
                 throw new EditException(
-                        "line %d of %s holds bytes that are no UTF-8 text: writing the file would change them; mend that line first",
+                        "line %d of %s is not valid UTF-8 text and would be altered by an edit: fix that line first",
                         line.number(), kind.file);
             }
             if (line.body() && line.text().startsWith("[")) {
                 throw new EditException(
-                        "line %d of %s, '%s', looks like the beginning of a section and Proxmox does not take it for one%s: what stands below it has no effect, or another one than it seems to; mend it, and look at what takes effect then",
+                        "line %d of %s, '%s', looks like a section header, but Proxmox VE does not parse it as one%s: the lines below it are ignored or misread; fix the line, then review the rules that take effect",
                         line.number(),
                         kind.file,
                         Clean.line(line.text(), 60),
-                        line.text().endsWith("\r") ? ", because of the carriage return at its end" : "");
+                        line.text().endsWith("\r") ? " because it ends with a carriage return" : "");
             }
         }
         return lines;
     }
 
     /**
-     * Makes exactly one line of the options effective. A line of that key stays where it is, with its value
-     * replaced; that holds for one which Proxmox ignores, such as {@code enable: yes}, too. Proxmox takes the last
-     * of several, so that the others go.
+     * Makes exactly one line set an option. An existing line for the key stays in place with its value replaced, even
+     * if Proxmox VE ignores it, as with {@code enable: yes}. Proxmox VE uses the last of several lines, so the others
+     * are removed.
      *
      * @param key in lower case
-     * @param value as Proxmox writes it
+     * @param value as Proxmox VE writes it
      */
     record SetOption(Kind kind, String key, String value) implements FirewallEdit {
 
@@ -126,7 +127,10 @@ sealed interface FirewallEdit extends Edit {
             return effective != null && effective.equalsIgnoreCase(value);
         }
 
-        /** The line's blanks and end stay; a remark behind the value, which Proxmox does not take, gets a line above. */
+        /**
+         * Preserves the indentation and line ending. A trailing comment, which Proxmox VE does not accept, moves to the
+         * line above.
+         */
         private String replaced(Line line) {
             String end = lineEnd(line);
             String indent = line.raw().substring(0, line.raw().indexOf(line.text()));
@@ -149,7 +153,7 @@ sealed interface FirewallEdit extends Edit {
             if (ordinal >= 0) {
                 return insertedAtEnd(lines, line -> line.ordinal() == ordinal, List.of(option));
             }
-            // Lines above the first section count for nothing, and must not come to count as options.
+            // Lines above the first section are ignored, and must not turn into options.
             boolean stray = lines.all().stream().anyMatch(line -> line.body() && line.section() == Section.NONE);
             int at = stray ? beforeHeader(lines, Line::header) : 0;
             return inserted(lines, at, List.of("[OPTIONS]", "", option));
@@ -159,7 +163,7 @@ sealed interface FirewallEdit extends Edit {
     /**
      * A network that must be able to reach a node.
      *
-     * @param why for the remark behind it, such as {@code admin network}
+     * @param why the text of its trailing comment, such as {@code admin network}
      */
     record Entry(Cidr network, String why) {
         String line() {
@@ -168,10 +172,7 @@ sealed interface FirewallEdit extends Edit {
         }
     }
 
-    /**
-     * Puts networks into the IP set {@value #MANAGEMENT} of cluster.fw. What a network of the set covers already
-     * is not added.
-     */
+    /** Adds networks to the IP set {@value #MANAGEMENT} in cluster.fw, unless the set already covers them. */
     record AddManagement(List<Entry> entries) implements FirewallEdit {
 
         public AddManagement {
@@ -185,7 +186,7 @@ sealed interface FirewallEdit extends Edit {
 
         @Override
         public String purpose() {
-            return "let %s into the IP set '%s'"
+            return "add %s to the IP set '%s'"
                     .formatted(
                             entries.stream()
                                     .map(entry ->
@@ -203,13 +204,13 @@ sealed interface FirewallEdit extends Edit {
             for (Entry entry : entries) {
                 if (entry.network().prefix() == 0) {
                     throw new EditException(
-                            "an IP set cannot hold %s: name the networks that are meant",
+                            "an IP set cannot contain %s: list specific networks instead",
                             entry.network().shortest());
                 }
                 Optional<FirewallFile.Entry> kept = FirewallFile.exclusion(there, entry.network());
                 if (kept.isPresent()) {
                     throw new EditException(
-                            "line %d of cluster.fw, '%s', keeps %s out of the IP set '%s' on purpose: take that line out, or the network out of what must have access",
+                            "line %d of cluster.fw, '%s', explicitly excludes %s from the IP set '%s': remove that line, or remove the network from those that require access",
                             kept.get().line(),
                             Clean.line(kept.get().text(), 60),
                             entry.network().shortest(),
@@ -231,7 +232,7 @@ sealed interface FirewallEdit extends Edit {
             if (missing.isEmpty()) {
                 return text(lines.all());
             }
-            // A set that is named twice begins anew: only the last one counts.
+            // If a set is defined twice, only the last definition counts.
             int ordinal = lines.all().stream()
                     .filter(line -> line.header()
                             && line.section() == Section.IPSET
@@ -244,7 +245,7 @@ sealed interface FirewallEdit extends Edit {
             }
             List<String> section = new ArrayList<>(List.of("[IPSET %s]".formatted(MANAGEMENT), ""));
             section.addAll(missing);
-            // Where Proxmox writes its sets: above the rules, which may name them.
+            // Proxmox VE writes its sets above the rules, which may refer to them.
             return inserted(
                     lines,
                     beforeHeader(
@@ -255,7 +256,7 @@ sealed interface FirewallEdit extends Edit {
         }
     }
 
-    /** Appends rules to those of cluster.fw. A rule that is there already is not added again. */
+    /** Appends rules to cluster.fw, unless they already exist. */
     record AddRules(List<String> rules) implements FirewallEdit {
 
         public AddRules {
@@ -294,7 +295,7 @@ sealed interface FirewallEdit extends Edit {
         }
     }
 
-    /** Switches rules off as Proxmox's own page does: a bar stands before them, and everything else stays. */
+    /** Disables rules as the Proxmox VE web interface does, by prefixing them with {@code |}. */
     record SwitchOff(Kind kind, List<String> rules) implements FirewallEdit {
 
         public SwitchOff {
@@ -303,7 +304,7 @@ sealed interface FirewallEdit extends Edit {
 
         @Override
         public String purpose() {
-            return "switch off in %s: %s".formatted(kind.file, String.join("; ", rules));
+            return "disable in %s: %s".formatted(kind.file, String.join("; ", rules));
         }
 
         @Override
@@ -324,7 +325,7 @@ sealed interface FirewallEdit extends Edit {
         return line.raw().endsWith("\r\n") ? "\r\n" : line.raw().endsWith("\n") ? "\n" : "";
     }
 
-    /** The position of the first such header, above the remarks that belong to it; the end where there is none. */
+    /** Returns the position of the first matching header, above its comments; the end of the file if there is none. */
     private static int beforeHeader(FirewallLines lines, Predicate<Line> wanted) {
         List<Line> all = lines.all();
         for (int i = 0; i < all.size(); i++) {
@@ -339,7 +340,7 @@ sealed interface FirewallEdit extends Edit {
         return all.size();
     }
 
-    /** Lines of their own behind the last line of a section that means something. */
+    /** Inserts lines after the last line of a section that is neither blank nor a comment. */
     private static String insertedAtEnd(FirewallLines lines, Predicate<Line> section, List<String> added) {
         int at = 0;
         for (int i = 0; i < lines.all().size(); i++) {
@@ -356,7 +357,7 @@ sealed interface FirewallEdit extends Edit {
         return text.append(text(lines.all().subList(at, lines.all().size()))).toString();
     }
 
-    /** A section of its own, a blank line around it. */
+    /** Inserts a new section, surrounded by blank lines. */
     private static String inserted(FirewallLines lines, int at, List<String> section) {
         String before = ended(text(lines.all().subList(0, at)));
         String after = text(lines.all().subList(at, lines.all().size()));

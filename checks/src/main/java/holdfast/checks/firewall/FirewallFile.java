@@ -15,16 +15,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * cluster.fw or host.fw as Proxmox's own parser takes them (pve-firewall, Firewall.pm): a value outside the
- * pattern is warned about and ignored, so that {@code enable: yes} means nothing.
+ * cluster.fw or host.fw as Proxmox VE parses it (pve-firewall, Firewall.pm). An invalid value causes a warning and is
+ * ignored, so {@code enable: yes} has no effect.
  *
- * @param kind which of the two
- * @param options the accepted options, keys in lower case
- * @param ignored the lines of the options that the parser would skip, with their numbers
- * @param aliases by their names in lower case
- * @param sets the IP sets by their names in lower case; a set that is named twice is the last one
+ * @param kind which of the two files
+ * @param options the accepted options, with keys in lower case
+ * @param ignored the option lines that the parser skips, with their line numbers
+ * @param aliases by lower-case name
+ * @param sets the IP sets by lower-case name; the last definition of a set counts
  * @param rules the rules of the file, in order
- * @param groups the security groups' rules by the groups' names in lower case
+ * @param groups the rules of the security groups, by lower-case group name
  */
 record FirewallFile(
         Kind kind,
@@ -38,25 +38,25 @@ record FirewallFile(
     /**
      * A line of an IP set.
      *
-     * @param line its number
-     * @param text as it stands there
-     * @param excluded whether it takes its network out of the set: {@code !10.0.0.5}
-     * @param network empty for an entry that Proxmox leaves out: no network, no such alias, a prefix of zero
+     * @param line its line number
+     * @param text as written in the file
+     * @param excluded whether it excludes its network from the set, as in {@code !10.0.0.5}
+     * @param network empty for an entry that Proxmox VE skips: an invalid network, an unknown alias or a prefix of zero
      */
     record Entry(int line, String text, boolean excluded, Optional<Cidr> network) {}
 
     /**
-     * A rule that is switched on.
+     * An enabled rule.
      *
      * @param file the file's name
-     * @param line its number
-     * @param text as it stands there
+     * @param line its line number
+     * @param text as written in the file
      * @param type {@code in}, {@code out}, {@code forward} or {@code group}
-     * @param action {@code ACCEPT}, {@code DROP} or {@code REJECT}; a group's name
-     * @param macro its name, empty without
-     * @param parameters the others by {@code iface}, {@code proto}, {@code dport}, {@code sport}, {@code source},
-     *     {@code dest}, {@code icmp-type}
-     * @param broken whether it names an alias or set that is not defined above it: Proxmox leaves it out
+     * @param action {@code ACCEPT}, {@code DROP}, {@code REJECT} or a group's name
+     * @param macro the macro's name, if there is one
+     * @param parameters the values of {@code iface}, {@code proto}, {@code dport}, {@code sport}, {@code source},
+     *     {@code dest} and {@code icmp-type}
+     * @param broken whether it refers to an alias or set that is not defined above it, so that Proxmox VE skips it
      */
     record Rule(
             String file,
@@ -101,7 +101,7 @@ record FirewallFile(
         groups = Map.copyOf(groups);
     }
 
-    /** A file that does not exist: all defaults. */
+    /** Returns the defaults, which apply if the file does not exist. */
     static FirewallFile empty(Kind kind) {
         return new FirewallFile(kind, Map.of(), List.of(), Map.of(), Map.of(), List.of(), Map.of());
     }
@@ -110,7 +110,7 @@ record FirewallFile(
         return new Reader(kind).read(FirewallLines.of(kind, text));
     }
 
-    /** What is gathered while the lines are read: a name means what is defined above the line. */
+    /** The parser's state. A name refers to what is defined above the current line. */
     private static final class Reader {
         private final Kind kind;
         private final Map<String, String> options = new HashMap<>();
@@ -196,7 +196,10 @@ record FirewallFile(
                     : Optional.empty();
         }
 
-        /** parse_fw_rule: one blank between a parameter and its value, and anything left over is an error. */
+        /**
+         * Follows parse_fw_rule: exactly one space between a parameter and its value, and any remaining text is an
+         * error.
+         */
         private Optional<Rule> rule(Line line) {
             String rest = COMMENT.matcher(line.text()).replaceFirst("");
             Matcher head = HEAD.matcher(rest);
@@ -240,7 +243,10 @@ record FirewallFile(
                     missing(parameters.get("source")) || missing(parameters.get("dest"))));
         }
 
-        /** Whether a reference leads nowhere; host.fw's lead into cluster.fw, so the one who has both decides. */
+        /**
+         * Whether a reference is undefined. References in host.fw point into cluster.fw, so code that has both files
+         * resolves them.
+         */
         private boolean missing(@Nullable String reference) {
             if (kind == Kind.HOST || reference == null) {
                 return false;
@@ -259,7 +265,7 @@ record FirewallFile(
             case "enable" -> value.matches(kind == Kind.CLUSTER ? "\\d{1,12}" : "[01]");
             case "nftables" -> value.matches("[01]");
             case "policy_in", "policy_out" -> value.toUpperCase(Locale.ROOT).matches("ACCEPT|DROP|REJECT");
-            // The other options do not bear on whether the firewall is on.
+            // The other options do not affect whether the firewall is enabled.
             default -> true;
         };
     }
@@ -269,8 +275,8 @@ record FirewallFile(
     }
 
     /**
-     * The entry that keeps all or a part of a network out of a set; none when a narrower one lets it in again,
-     * since the narrowest that fits decides (ipset(8), nomatch).
+     * Returns the entry that excludes all or part of a network from a set. Empty if a narrower entry includes it again,
+     * because the most specific match decides (ipset(8), nomatch).
      */
     static Optional<Entry> exclusion(List<Entry> set, Cidr network) {
         return set.stream()
@@ -285,7 +291,7 @@ record FirewallFile(
                 .findFirst();
     }
 
-    /** The network behind an alias such as {@code admins} or {@code dc/admins}. */
+    /** Returns the network of an alias such as {@code admins} or {@code dc/admins}. */
     Optional<Cidr> alias(String reference) {
         Matcher name = NAME.matcher(reference);
         return name.matches()
@@ -293,7 +299,7 @@ record FirewallFile(
                 : Optional.empty();
     }
 
-    /** The name of the set behind {@code +admins} or {@code +dc/admins}, where there is one here. */
+    /** Returns the name of the set that {@code +admins} or {@code +dc/admins} refers to, if this file defines it. */
     Optional<String> setName(String reference) {
         Matcher set = SET.matcher(reference);
         return set.matches() && !"sdn".equals(set.group(1)) && sets.containsKey(set.group(2))

@@ -8,13 +8,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The lines of cluster.fw or host.fw, each with the section that Proxmox's parser counts it to (pve-firewall,
- * Firewall.pm: generic_fw_config_parser). Both the reader and the editor of these files stand on it, so that they
- * cannot disagree. The lines put together again are the text, byte for byte.
+ * The lines of cluster.fw or host.fw, each with the section that Proxmox VE's parser assigns it to (pve-firewall,
+ * Firewall.pm: generic_fw_config_parser). Both the reader and the editor of these files use this class, so they cannot
+ * disagree. Joining the lines reproduces the text byte for byte.
  */
 record FirewallLines(List<Line> all) {
 
-    /** Which of the two files: host.fw has neither aliases, IP sets nor groups. */
+    /** The type of file. host.fw has no aliases, IP sets or groups. */
     enum Kind {
         CLUSTER("cluster.fw"),
         HOST("host.fw");
@@ -26,7 +26,7 @@ record FirewallLines(List<Line> all) {
         }
     }
 
-    /** What a section holds; a line before any section, or below a header with a wrong name, is in none. */
+    /** The type of section. A line before the first section, or below a header with an invalid name, is in none. */
     enum Section {
         NONE,
         OPTIONS,
@@ -40,16 +40,16 @@ record FirewallLines(List<Line> all) {
      * One line.
      *
      * @param number counted from 1
-     * @param raw with its line end
-     * @param text without the blanks around it; a carriage return stays, as it does in Proxmox's parser
-     * @param section where it belongs; a header belongs to the section that it opens
-     * @param name the set's or group's name in lower case, else empty
+     * @param raw with its line ending
+     * @param text without surrounding blanks; a carriage return stays, as in Proxmox VE's parser
+     * @param section its section; a header belongs to the section that it opens
+     * @param name the lower-case name of the set or group; otherwise empty
      * @param header whether it opens a section
-     * @param ordinal counts the sections: a set that is named twice begins anew
+     * @param ordinal the index of its section, which distinguishes two definitions of one set
      */
     record Line(int number, String raw, String text, Section section, String name, boolean header, int ordinal) {
 
-        /** Whether the parser reads it: neither blank, comment nor header. */
+        /** Whether the line has content: it is not blank, a comment or a header. */
         boolean body() {
             return !header && !quiet();
         }
@@ -112,13 +112,13 @@ record FirewallLines(List<Line> all) {
             String name = named.group(2).toLowerCase(Locale.ROOT);
             boolean good = NAME.matcher(name).matches()
                     && name.length() <= (section == Section.GROUP ? LONGEST_GROUP : LONGEST_SET);
-            // Proxmox warns about a bad name and leaves out everything below it.
+            // Proxmox VE warns about an invalid name and skips the entire section.
             return Optional.of(good ? new Header(section, name) : new Header(Section.NONE, ""));
         }
         return Optional.empty();
     }
 
-    /** Horizontal blanks only: Perl's {@code \h} does not take a carriage return away. */
+    /** Trims horizontal white space only: Perl's {@code \h} does not match a carriage return. */
     private static String trim(String text) {
         int start = 0;
         int end = text.length();

@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What is in use on a node and would stop with the firewall. Each is allowed by a new rule, or is a reason to refuse. */
+/**
+ * The services in use on a node that the firewall would block. Each one gets a new rule, or is a reason to refuse the
+ * fix.
+ */
 record InUse(Callers callers, Reach reach) {
 
     static final String CONNTRACK_ZONE = "iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1";
 
-    /** The monitors' ports, and both ends of the range in Proxmox VE's macro for Ceph. */
+    /** The monitor ports, and both ends of the range in Proxmox VE's Ceph macro. */
     private static final List<Integer> CEPH = List.of(3300, 6789, 6800, 7300);
 
     /** UDP has no connections that show use, and these services run only where they are needed. */
@@ -56,7 +59,7 @@ record InUse(Callers callers, Reach reach) {
                                             source.shortest(),
                                             service,
                                             port),
-                            "narrow or move that line, or put above it: "
+                            "narrow or move that line, or insert this rule above it: "
                                     + (ports.equals(CEPH)
                                             ? "IN Ceph(ACCEPT) -source " + source.shortest()
                                             : Callers.rule(source, port)));
@@ -72,7 +75,8 @@ record InUse(Callers callers, Reach reach) {
                 throw new Refusal(
                         "%s is connected to %s, and the firewall would block it"
                                 .formatted(client.address().shortest(), service(client.port())),
-                        "allow its network in [RULES] of cluster.fw: " + Callers.rule(client.address(), client.port()),
+                        "allow its network under [RULES] in cluster.fw: "
+                                + Callers.rule(client.address(), client.port()),
                         "or stop that client, then run the fix again");
             }
         }
@@ -82,7 +86,7 @@ record InUse(Callers callers, Reach reach) {
             if (name != null && listener.protocol().equals("udp") && !reach.opensUdp(listener.port())) {
                 throw new Refusal(
                         "%s listens on udp %d, and the firewall would block it".formatted(name, listener.port()),
-                        "allow its peers in [RULES] of cluster.fw: IN ACCEPT -source NETWORK -p udp -dport "
+                        "allow its peers under [RULES] in cluster.fw: IN ACCEPT -source NETWORK -p udp -dport "
                                 + listener.port());
             }
         }
@@ -92,12 +96,12 @@ record InUse(Callers callers, Reach reach) {
                 throw new Refusal(
                         "a daemon uses %s, and the firewall would block it"
                                 .formatted(protocol.toUpperCase(Locale.ROOT)),
-                        "allow its peers in [RULES] of cluster.fw: IN ACCEPT -source NETWORK -p " + number);
+                        "allow its peers under [RULES] in cluster.fw: IN ACCEPT -source NETWORK -p " + number);
             }
         }
         if (endangersNat(traffic) && traffic.firewallBridges()) {
             throw new Refusal(
-                    "guests behind NAT would lose their outbound connections: the firewall turns on bridge netfilter, and their fwbr bridges have no conntrack zone",
+                    "guests behind NAT would lose their outbound connections: the firewall enables bridge netfilter, and their fwbr bridges have no conntrack zone",
                     "add the zone now, and as a post-up line in /etc/network/interfaces: " + CONNTRACK_ZONE);
         }
         if (callers.nftables()
@@ -107,8 +111,8 @@ record InUse(Callers callers, Reach reach) {
                         .getOrDefault("policy_forward", "ACCEPT")
                         .equalsIgnoreCase("ACCEPT")) {
             throw new Refusal(
-                    "this node routes for guests, and policy_forward in cluster.fw would block what no FORWARD rule allows",
-                    "set policy_forward: ACCEPT in cluster.fw for now, and tighten it once the firewall is on");
+                    "this node routes traffic for guests, and policy_forward in cluster.fw would block all traffic that no FORWARD rule allows",
+                    "set policy_forward: ACCEPT in cluster.fw for now, and tighten it once the firewall is enabled");
         }
     }
 
@@ -120,7 +124,7 @@ record InUse(Callers callers, Reach reach) {
                 && !"1".equals(traffic.settings().get("bridge/bridge-nf-call-iptables"));
     }
 
-    /** The addresses that use SSH or the API now and are not approved. To block them is what the fix is for. */
+    /** Returns the unapproved addresses that currently use SSH or the API. Blocking them is the purpose of the fix. */
     List<Cidr> unapprovedClients(Traffic traffic, List<FirewallEdit.Entry> additions) {
         return blocked(traffic).stream()
                 .map(Client::address)

@@ -10,19 +10,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** pve-firewall changes kernel settings when it loads its rules, and leaves them when it removes the rules. */
+/**
+ * Restores the kernel settings that pve-firewall changes when it loads its rules and does not reset when it unloads
+ * them.
+ */
 final class KernelSettings {
 
     private KernelSettings() {}
 
     /**
-     * @param node its name in the cluster
-     * @param address where the other members reach it; empty if it is restored only from the node itself
+     * Returns the step whose undo restores the settings.
+     *
+     * @param node the node's name in the cluster
+     * @param address where the other members reach it; empty if the settings are restored only from the node itself
      */
     static Change.SideEffect restored(Traffic traffic, String node, Optional<Cidr> address) {
         SortedMap<String, String> before = new TreeMap<>(traffic.settings());
         before.remove("ipv4/ip_forward");
-        // Without its module, bridge netfilter is off.
+        // Bridge netfilter is disabled while its module is not loaded.
         List.of("iptables", "ip6tables").forEach(tool -> before.putIfAbsent("bridge/bridge-nf-call-" + tool, "0"));
         // The daemon writes the settings again every ten seconds for as long as it has its rules loaded.
         String restore = """
@@ -30,7 +35,7 @@ final class KernelSettings {
             for s in %s; do f=/proc/sys/net/${s%%=*}; [ ! -e "$f" ] || [ "$(cat "$f")" = "${s#*=}" ] || echo "${s#*=}" >"$f" || exit; done""".formatted(before.entrySet().stream()
                 .map(setting -> Shell.quote(setting.getKey() + "=" + setting.getValue()))
                 .collect(Collectors.joining(" ")));
-        // A member that cannot be reached must not keep the firewall of the whole cluster from being undone.
+        // An unreachable member must not block the undo of the firewall for the entire cluster.
         String undo = address.map(remote -> """
                         %srestore=%s
                         on_node() { if [ "$(readlink /etc/pve/local)" = %s ]; then sh -c "$restore"; else peer_ssh %s %s "$restore"; fi; }
@@ -41,7 +46,7 @@ final class KernelSettings {
                                 Shell.quote(node),
                                 Shell.quote(remote.shortest()),
                                 Shell.quote(
-                                        "@note the kernel settings of %s could not be restored; run there: sysctl -w net.bridge.bridge-nf-call-iptables=%s"
+                                        "@note the kernel settings of %s could not be restored; run on that node: sysctl -w net.bridge.bridge-nf-call-iptables=%s"
                                                 .formatted(node, before.get("bridge/bridge-nf-call-iptables")))))
                 .orElse(restore);
         return new Change.SideEffect(

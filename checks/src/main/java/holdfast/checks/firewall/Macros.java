@@ -7,17 +7,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The ports that Proxmox's macros stand for (pve-firewall, Firewall.pm: pve_fw_macros). */
+/** The ports of Proxmox VE's firewall macros (pve-firewall, Firewall.pm: pve_fw_macros). */
 final class Macros {
 
-    /** An inclusive span of ports. */
+    /** An inclusive range of ports. */
     record Ports(int first, int last) {
         boolean contains(int port) {
             return first <= port && port <= last;
         }
     }
 
-    /** One macro a line with its TCP ports; {@code u} marks UDP, only where a server is known by it. */
+    /**
+     * One macro per line, with its TCP ports. {@code u} marks a UDP port; only those that identify a server are listed.
+     */
     private static final String TABLE = """
             Amanda 10080
             Auth 113
@@ -132,7 +134,7 @@ final class Macros {
         return new Ports(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]));
     }
 
-    /** The TCP ports behind a macro, in any case of letters; empty for one that is not known here. */
+    /** Returns the TCP ports of a macro, ignoring case; empty for an unknown macro. */
     static Optional<List<Ports>> tcp(String name) {
         return Optional.ofNullable(TCP.get(name.toLowerCase(Locale.ROOT)));
     }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * A service and the unapproved addresses that reach it in one address family.
  *
  * @param owner the program or the cluster member; empty if the kernel itself listens
- * @param through the port that a NAT rule leads to the service; empty if it is reached directly
+ * @param through the port that a NAT rule redirects to the service; empty if it is reached directly
  * @param everybody whether the addresses are a large part of the internet
  */
 record OpenPort(
@@ -33,7 +33,10 @@ record OpenPort(
                         through.map(other -> " through port " + other).orElse(""));
     }
 
-    /** The networks that identify the responsible rule: a rule for one company does not let in half of the internet. */
+    /**
+     * Returns the networks that identify the responsible rule: a rule for one company cannot be what admits half of the
+     * internet.
+     */
     List<Cidr> largest() {
         int widest = everybody ? (untrusted.isIpv6() ? 15 : 7) : 128;
         return untrusted.networks(256).stream()
@@ -43,7 +46,7 @@ record OpenPort(
 
     String callers() {
         return everybody
-                ? "anybody"
+                ? "any address"
                 : untrusted.networks(3).stream().map(Cidr::shortest).collect(Collectors.joining(", "))
                         + (untrusted.networks(4).size() > 3 ? " and others" : "");
     }

@@ -14,41 +14,41 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Who may open a TCP connection to a node once its firewall is on, by what cluster.fw and host.fw say, in the order
- * in which the rules stand in PVEFW-HOST-IN (pve-firewall, Firewall.pm: enable_host_firewall): host.fw's rules,
- * cluster.fw's, the IP set 'management' with the node's own network, the input policy. The nftables back end asks
- * the set before the rules, and does not let it to the migration's ports.
+ * Predicts which addresses can open a TCP connection to a node once its firewall is enabled. It evaluates cluster.fw
+ * and host.fw in the order of PVEFW-HOST-IN (pve-firewall, Firewall.pm: enable_host_firewall): the rules of host.fw,
+ * those of cluster.fw, the IP set 'management' with the local network, and the input policy. The nftables back end
+ * checks the set before the rules, and does not open the migration ports to it.
  *
- * <p>Where a rule may or may not match, what is said is the worse of the two: an ACCEPT does not count, a DROP does.
+ * <p>If a rule may or may not match, the worse case is assumed: an ACCEPT does not count, but a DROP does.
  *
- * @param cluster cluster.fw as it will be
+ * @param cluster cluster.fw after the fix
  * @param host host.fw
- * @param localNetwork what Proxmox adds to the set by itself; empty where that is not known for sure
- * @param nftables which back end
- * @param policy what happens to what no rule names
+ * @param localNetwork the network that Proxmox VE adds to the set automatically; empty if that is uncertain
+ * @param nftables whether the nftables back end is used
+ * @param policy the action for traffic that matches no rule
  */
 record Reach(
         FirewallFile cluster, FirewallFile host, Optional<Cidr> localNetwork, boolean nftables, InputPolicy policy) {
 
-    /** What becomes of a connection. */
+    /** The firewall's decision on a connection. */
     sealed interface Answer {
 
-        /** It is let in. */
+        /** The connection is allowed. */
         record Let() implements Answer {}
 
         /**
-         * Something written by hand keeps it out, or may do so.
+         * A rule or an IP set entry blocks the connection, or may block it.
          *
-         * @param by which line, where, and what it says
-         * @param surely whether it does so for all of the source
+         * @param by the location and text of that line
+         * @param surely whether it definitely blocks the entire source network
          */
         record Kept(String by, boolean surely) implements Answer {}
 
-        /** Nothing names it, and the input policy keeps it out. */
+        /** No rule matches, and the input policy blocks the connection. */
         record Unnamed() implements Answer {}
     }
 
-    /** How far a rule fits, least first, so that the least of several conditions is the rule's. */
+    /** How far a rule matches. The weakest comes first, so that a rule's match is the minimum over its conditions. */
     private enum Fit {
         NOT,
         MAYBE,
@@ -70,7 +70,7 @@ record Reach(
                 || (!nftables && 60_000 <= port && port <= 60_050);
     }
 
-    /** What becomes of connections from all addresses of {@code source} to this TCP port. */
+    /** Returns the decision on connections from all addresses of {@code source} to this TCP port. */
     Answer tcp(Cidr source, int port) {
         for (Entry entry : cluster.sets().getOrDefault(BLACKLIST, List.of())) {
             if (!entry.excluded() && entry.network().filter(source::overlaps).isPresent()) {
@@ -106,12 +106,14 @@ record Reach(
         return policy == InputPolicy.ACCEPT ? new Answer.Let() : new Answer.Unnamed();
     }
 
-    /** Whether a rule lets anybody at all to this port: such a service was thought of. */
+    /** Whether a rule allows any source to reach this port, which shows that the service was taken into account. */
     boolean thoughtOf(String protocol, int port) {
         return anyRule(rule -> accepts(rule, protocol, port));
     }
 
-    /** Whether a rule is meant for this UDP port. One that only names a source says nothing about the service's peers. */
+    /**
+     * Whether a rule is meant for this UDP port. One that only specifies a source does not cover the service's peers.
+     */
     boolean opensUdp(int port) {
         return anyRule(rule -> accepts(rule, "udp", port)
                 && (rule.macro().isPresent()
@@ -176,7 +178,7 @@ record Reach(
             case "ACCEPT" -> fit == Fit.WHOLLY ? Optional.of(new Answer.Let()) : Optional.empty();
             case "DROP", "REJECT" ->
                 fit == Fit.NOT ? Optional.empty() : Optional.of(new Answer.Kept(rule.where(), fit == Fit.WHOLLY));
-            // Proxmox leaves a rule with an unknown action out.
+            // Proxmox VE skips a rule with an unknown action.
             default -> Optional.empty();
         };
     }
@@ -232,7 +234,7 @@ record Reach(
         return FirewallFile.exclusion(entries, source).isPresent() ? fit.and(Fit.MAYBE) : fit;
     }
 
-    /** The set as the kernel gets it: Proxmox puts the node's own network in. */
+    /** Returns the set as it is loaded into the kernel: Proxmox VE adds the node's local network. */
     private List<Entry> management() {
         List<Entry> entries = new ArrayList<>(cluster.sets().getOrDefault(FirewallEdit.MANAGEMENT, List.of()));
         localNetwork.ifPresent(network -> entries.add(new Entry(0, network.shortest(), false, Optional.of(network))));
@@ -243,18 +245,18 @@ record Reach(
         return traffic(rule, port) != Fit.NOT;
     }
 
-    /** Whether a rule is about all of these senders, wherever they come in. */
+    /** Whether a rule's source covers all of these senders, on any interface. */
     boolean means(Rule rule, Cidr senders) {
         return rule.parameter("source").map(from -> from(from, senders)).orElse(Fit.WHOLLY) == Fit.WHOLLY;
     }
 
-    /** Whether a rule opens nothing but TCP ports that the set 'management' opens, too. */
+    /** Whether a rule opens only TCP ports that the set 'management' also opens. */
     boolean isAboutManaged(Rule rule) {
         boolean named = rule.macro().isPresent() || rule.parameter("dport").isPresent();
         if (!named || rule.macro().filter(Macros::hasUdp).isPresent()) {
             return false;
         }
-        // What a rule opens changes at the ends of its ranges, and what the set opens at the ends of its own.
+        // The result can change only at the boundaries of the rule's port ranges and of the set's.
         IntStream ends = NUMBER.matcher(rule.parameter("dport").orElse(""))
                 .results()
                 .mapToInt(end -> Integer.parseInt(end.group()));
@@ -270,19 +272,19 @@ record Reach(
     private static final Pattern NUMBER = Pattern.compile("\\d{1,5}");
     private static final List<Integer> MANAGED_ENDS = List.of(1, 22, 3128, 5900, 5999, 8006, 60_000, 60_050, 65_535);
 
-    /** Whether a rule speaks of this TCP port. */
+    /** Returns how far a rule matches this TCP port. */
     private static Fit traffic(Rule rule, int port) {
         Map<String, String> parameters = rule.parameters();
         if (rule.macro().isPresent()) {
             Fit fit = Macros.tcp(rule.macro().get())
                     .map(ports -> ports.stream().anyMatch(span -> span.contains(port)) ? Fit.WHOLLY : Fit.NOT)
                     .orElse(Fit.MAYBE);
-            // A macro has its own; Proxmox refuses others beside it.
+            // A macro defines its own protocol and ports, and Proxmox VE rejects additional ones.
             return parameters.containsKey("dport") || parameters.containsKey("proto") ? fit.and(Fit.MAYBE) : fit;
         }
         String protocol = parameters.getOrDefault("proto", "");
         return switch (protocol) {
-            // Proxmox leaves a rule with a port and no protocol out.
+            // Proxmox VE skips a rule that has a port but no protocol.
             case "" -> parameters.containsKey("dport") ? Fit.MAYBE : Fit.WHOLLY;
             case "tcp", "6" ->
                 parameters.containsKey("dport") ? ports(parameters.getOrDefault("dport", ""), port) : Fit.WHOLLY;
@@ -296,7 +298,7 @@ record Reach(
         Fit fit = Fit.NOT;
         for (String item : list.split(",", -1)) {
             if (item.matches("\\d{5,}") && (item.length() > 5 || Integer.parseInt(item) > 65_535)) {
-                // No port: Proxmox leaves the whole rule out.
+                // Not a valid port: Proxmox VE skips the entire rule.
                 return Fit.MAYBE;
             } else if (item.matches("\\d{1,5}")) {
                 fit = Integer.parseInt(item) == port ? Fit.WHOLLY : fit;
@@ -308,7 +310,7 @@ record Reach(
             } else if (item.equals("ssh")) {
                 fit = port == 22 ? Fit.WHOLLY : fit;
             } else if (port != 22 && port != 8006 && fit == Fit.NOT) {
-                // A name of /etc/services; none of them is 8006, and ssh is 22.
+                // A name from /etc/services. None of them is 8006, and only ssh is 22.
                 fit = Fit.MAYBE;
             }
         }

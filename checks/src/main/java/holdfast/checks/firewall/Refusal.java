@@ -2,7 +2,7 @@ package holdfast.checks.firewall;
 
 import holdfast.change.Remedy;
 
-/** Ends the search for a plan; it never leaves this room. */
+/** Aborts the planning of a fix. It never leaves this package. */
 final class Refusal extends Exception {
     private static final long serialVersionUID = 1L;
     private final transient Remedy.Refused refused;

@@ -17,18 +17,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What has to be known before a firewall is switched on: who must still get in, and by which doors.
+ * The network environment of a node: which clients must keep access when the firewall is enabled, and on which ports.
  *
- * @param client the address that this run comes from, as the node sees it; empty where the node is this machine
- * @param clientPort the node's port that it came in by
- * @param listeners what others can connect to
- * @param clusterNetworks the networks that datacenter.cfg names for migration and replication
- * @param storageNetworks where Ceph\'s servers and clients are
- * @param insecureMigration whether guests move outside of SSH
- * @param selves the addresses that the node finds for its own name, the first one as Proxmox takes it
- * @param routes the networks of the routing tables in their order, default routes left out
- * @param names what the names in corosync.conf resolve to
- * @param unitFiles the units' UnitFileState: {@code enabled}, {@code masked}, empty when there is no such unit
+ * @param client the source address of this run, as the node sees it; empty if the node is this machine
+ * @param clientPort the node's port that this run connected to
+ * @param listeners the sockets that other hosts can connect to
+ * @param clusterNetworks the migration and replication networks in datacenter.cfg
+ * @param storageNetworks the networks of Ceph's servers and clients
+ * @param insecureMigration whether guests migrate outside the SSH tunnel
+ * @param selves the addresses that the node's own name resolves to; Proxmox VE uses the first
+ * @param routes the networks in the routing tables, in order, without default routes
+ * @param names the addresses that the names in corosync.conf resolve to
+ * @param unitFiles each unit's UnitFileState, such as {@code enabled} or {@code masked}; empty if the unit does not
+ *     exist
  */
 record Surroundings(
         Optional<Cidr> client,
@@ -43,10 +44,10 @@ record Surroundings(
         Map<String, String> unitFiles) {
 
     /**
-     * A socket that waits on an address which others can reach.
+     * A socket that listens on an address which other hosts can reach.
      *
      * @param protocol {@code tcp} or {@code udp}
-     * @param program empty where the kernel itself waits
+     * @param program empty if the kernel itself listens
      */
     record Listener(String protocol, int port, String program) {
         @Override
@@ -104,7 +105,7 @@ record Surroundings(
                                                         unitFiles(services))))))));
     }
 
-    /** The address by which the node finds itself. */
+    /** Returns the address that the node's own name resolves to. */
     Optional<Cidr> self() {
         return selves.stream().findFirst();
     }
@@ -114,7 +115,7 @@ record Surroundings(
         return words.length > index && !words[index].isEmpty() ? Optional.of(words[index]) : Optional.empty();
     }
 
-    /** A zone names an interface of one host: it means nothing to a rule. */
+    /** Drops the zone, which names a local interface and has no meaning in a rule. */
     private static Optional<Cidr> address(String text) {
         return Cidr.enclosing(text.replaceFirst("%.*", "")).filter(address -> !address.isLoopback());
     }
@@ -138,7 +139,7 @@ record Surroundings(
         return networks;
     }
 
-    /** /proc/net/route in the machine's byte order, /proc/net/ipv6_route in the network's (PVE::ProcFSTools). */
+    /** /proc/net/route uses host byte order, and /proc/net/ipv6_route uses network byte order (PVE::ProcFSTools). */
     private static List<Cidr> routes(String ipv4, String ipv6) {
         List<Cidr> routes = new ArrayList<>();
         ipv4.lines().skip(1).forEach(line -> {
@@ -146,7 +147,7 @@ record Surroundings(
             if (words.length > 7 && words[1].matches("[0-9A-Fa-f]{8}") && words[7].matches("[0-9A-Fa-f]{8}")) {
                 int mask = Integer.reverseBytes(Integer.parseUnsignedInt(words[7], 16));
                 int prefix = Integer.bitCount(mask);
-                // The masks that Proxmox takes for a local network: /8 to /32.
+                // Proxmox VE accepts masks from /8 to /32 for a local network.
                 if (prefix >= 8 && Integer.numberOfTrailingZeros(mask) == 32 - prefix) {
                     int network = Integer.reverseBytes(Integer.parseUnsignedInt(words[1], 16));
                     Cidr.enclosing("%d.%d.%d.%d/%d"
@@ -190,7 +191,7 @@ record Surroundings(
         return states;
     }
 
-    /** The ports that an SSH server waits on, ours among them. */
+    /** Returns the ports that an SSH server listens on, including the one that this run uses. */
     List<Integer> sshPorts() {
         TreeSet<Integer> ports = new TreeSet<>();
         clientPort.ifPresent(ports::add);
@@ -203,7 +204,7 @@ record Surroundings(
     }
 
     /**
-     * The network that pve-firewall takes for the local one: the first route that leads to the node's address
+     * Returns the network that pve-firewall treats as local: the first route that covers the node's address
      * (Firewall.pm: local_network).
      */
     Optional<Cidr> localNetwork(Cidr node) {

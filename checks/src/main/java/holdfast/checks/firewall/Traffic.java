@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What a node whose firewall does not filter yet is doing on the network. Empty where the firewall filters already.
+ * The network activity of a node whose firewall does not filter yet. Empty if the firewall already filters.
  *
  * @param clients the TCP connections from other hosts
  * @param nat whether a MASQUERADE or SNAT rule is loaded
- * @param conntrackZone whether the guests' firewall bridges have a conntrack zone of their own
+ * @param conntrackZone whether the guests' firewall bridges have their own conntrack zone
  * @param firewallBridges whether a running guest is connected through a firewall bridge
  * @param protocols the routing protocols that a daemon has a raw socket for: {@code ospf}, {@code vrrp}
  * @param settings kernel settings by their path below {@code /proc/sys/net}
@@ -29,7 +29,11 @@ record Traffic(
         List<String> protocols,
         SortedMap<String, String> settings) {
 
-    /** @param port the node's port that it is connected to */
+    /**
+     * A connected client.
+     *
+     * @param port the node's port that it is connected to
+     */
     record Client(int port, Cidr address) {}
 
     Traffic {
