@@ -36,8 +36,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * HA can do what it is there for: a watchdog resets a member that is cut off, so that nobody runs a guest twice, and another
- * member reaches the guest's disks.
+ * Checks that HA can recover guests: a watchdog resets a member that is cut off, so that no guest runs twice, and
+ * another member can reach each guest's disks.
  */
 @CheckInfo(
         title = "HA is active and can restart its running guests on another member",
@@ -62,7 +62,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
             GuestPlacement placement,
             HaStatus status) {
 
-        /** Whether its LRM is active; one in maintenance mode releases its watchdog. */
+        /** Whether its LRM is active. An LRM in maintenance mode releases its watchdog. */
         boolean guarded() {
             HighAvailability.Agent agent = status.ha().agents().get(name);
             return agent != null
@@ -98,9 +98,9 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
             return unknown("no member could be read: %s", String.join("; ", unread));
         }
         if (views.stream().allMatch(view -> view.placement().managed().isEmpty())) {
-            return notApplicable("HA manages no guest");
+            return notApplicable("HA manages no guests");
         }
-        // A member without quorum shows an old status.
+        // A member without quorum reports an outdated status.
         HaStatus status = views.stream()
                 .map(View::status)
                 .max(Comparator.comparingLong(one -> one.ha().timestamp()))
@@ -113,7 +113,8 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                         .filter(lines -> !lines.isEmpty())
                         .map(Verdict::unrecognized))
                 .orElseGet(() -> unread.isEmpty()
-                        ? pass("HA is active, watchdog-mux runs, and each running HA guest can start on another member")
+                        ? pass(
+                                "HA is active, watchdog-mux is running, and each running HA guest can start on another member")
                         : unknown(
                                 "no fault was found, but these members could not be read: %s",
                                 String.join("; ", unread)));
@@ -153,7 +154,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                         .evidence(faults.stream().map(HaStatus.Fault::text).toList())
                         .alsoEvidence(evidence(views))
                         .remedy(Remedy.refused(
-                                "HA may have been stopped on purpose, and starting it can move or restart guests",
+                                "HA may have been stopped intentionally, and starting it can migrate or restart guests",
                                 faults.stream()
                                         .map(HaStatus.Fault::advice)
                                         .distinct()
@@ -169,15 +170,15 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
             return Optional.empty();
         }
         String names = String.join(", ", without);
-        return Optional.of(fail("watchdog-mux does not run on %s: HA starts and guards no guest there", names)
+        return Optional.of(fail("watchdog-mux is not running on %s, so HA cannot start or protect guests there", names)
                 .comparedOn("watchdog-mux-stopped", without)
-                .expected("watchdog-mux runs on every member and has the watchdog open")
-                .actual("it does not run on " + names)
+                .expected("watchdog-mux running on every member, with the watchdog device open")
+                .actual("not running on " + names)
                 .evidence(evidence(views))
                 .remedy(Remedy.refused(
-                        "a watchdog that is started beside a program that holds the device can reset the node",
+                        "starting watchdog-mux while another program uses the watchdog device can reset the node",
                         "on %s: systemctl status watchdog-mux".formatted(names),
-                        "another program that holds /dev/watchdog has to go first: fuser -v /dev/watchdog",
+                        "find and stop any other program that uses /dev/watchdog: fuser -v /dev/watchdog",
                         "then: systemctl start watchdog-mux")));
     }
 
@@ -191,18 +192,21 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
             return Optional.empty();
         }
         String names = String.join(", ", unguarded);
-        return Optional.of(fail("HA's agent guards guests on %s, and no watchdog is armed there", names)
+        return Optional.of(fail("the HA agent (LRM) is active on %s, but no watchdog is armed there", names)
                 .comparedOn("watchdog-not-armed", unguarded)
-                .expected("an armed watchdog wherever HA's agent is active")
-                .actual("none on " + names)
+                .expected("an armed watchdog on every member with an active HA agent")
+                .actual("no armed watchdog on " + names)
                 .evidence(evidence(views))
                 .remedy(Remedy.refused(
-                        "restarting HA's services while they guard guests can reset the node",
+                        "restarting the HA services while they manage guests can reset the node",
                         "on %s: journalctl -u watchdog-mux -u pve-ha-lrm".formatted(names),
-                        "move its guests away before you restart anything there")));
+                        "migrate the node's guests before you restart any service on it")));
     }
 
-    /** HA fences the node of such a guest, and then can only wait. */
+    /**
+     * Finds guests that cannot start elsewhere. HA would fence the node of such a guest, but could not recover the
+     * guest.
+     */
     private static Optional<Verdict> stranded(List<View> views, HighAvailability ha) {
         Map<String, Set<String>> interfaces = new HashMap<>();
         views.forEach(view -> interfaces.put(view.name(), view.facts().load().interfaces()));
@@ -214,7 +218,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
         for (View view : views) {
             Recovery recovery = new Recovery(view.placement(), ha, interfaces);
             for (GuestConfig guest : view.guests()) {
-                // The member that lacks the least shows what has to change.
+                // The member with the fewest obstacles shows what has to change.
                 Optional<Map<FaultMessage, String>> least = names.stream()
                         .filter(name -> !name.equals(view.name()))
                         .map(name -> recovery.obstacles(guest, view.node(), name))
@@ -250,20 +254,22 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                 .map(entry -> "%s on %s".formatted(String.join(", ", entry.getValue()), entry.getKey()))
                 .toList();
         return Optional.of(FaultId.addTo(
-                        fail("HA could not restart these guests on another member: %s", String.join("; ", all)),
+                        fail("HA cannot restart these guests on another member: %s", String.join("; ", all)),
                         ids.stream())
-                .expected("for each HA guest, another member with its disks, bridges and devices that HA's rules allow")
+                .expected(
+                        "for each HA guest, another member that has its disks, bridges and devices and that the HA rules allow")
                 .actual(String.join("; ", all))
                 .evidence(evidence(views))
-                .remedy(Remedy.refused("where a guest can run is its owner's choice", steps.toArray(String[]::new))));
+                .remedy(Remedy.refused(
+                        "guest placement is an administrator's decision", steps.toArray(String[]::new))));
     }
 
     private static List<String> evidence(List<View> views) {
         return views.stream()
-                .map(view -> "%s: watchdog-mux %s, watchdog %s, HA's agent %s"
+                .map(view -> "%s: watchdog-mux %s, watchdog %s, HA agent %s"
                         .formatted(
                                 view.node(),
-                                view.facts().load().watchdog().open() ? "runs" : "does not run",
+                                view.facts().load().watchdog().open() ? "running" : "not running",
                                 view.facts().load().watchdog().armed() ? "armed" : "not armed",
                                 view.guarded() ? "active" : "idle"))
                 .toList();

@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Whether the HA stack is at work, by the rules of {@code ha-manager status} (pve-ha-manager, API2/HA/Status.pm).
+ * Determines whether the HA stack is working, by the rules of {@code ha-manager status} (pve-ha-manager,
+ * API2/HA/Status.pm).
  *
  * @param managed the resources that HA has to recover
  * @param now the time of the member that read the status
@@ -25,11 +26,11 @@ record HaStatus(HighAvailability ha, Set<String> managed, long now) {
     private static final String SERVICE_STATES =
             "started|stopped|request_stop|request_start|request_start_balance|migrate|relocate|freeze|error|fence|recovery";
 
-    /** The first one is the most likely cause of the others. */
+    /** Returns the faults. The first one is the most likely cause of the others. */
     List<Fault> faults() {
         if (ha.disarmed()) {
             return List.of(
-                    new Fault(FaultId.of("disarmed"), "HA is disarmed", "arm it: ha-manager crm-command arm-ha"));
+                    new Fault(FaultId.of("disarmed"), "HA is disarmed", "arm HA: ha-manager crm-command arm-ha"));
         }
         List<Fault> faults = new ArrayList<>();
         if (isStale(ha.timestamp())) {
@@ -47,13 +48,13 @@ record HaStatus(HighAvailability ha, Set<String> managed, long now) {
             if (agent == null || isStale(agent.timestamp()) || agent.mode().matches("restart|shutdown|disarm")) {
                 faults.add(new Fault(
                         FaultId.of("lrm-stopped", node),
-                        "the HA agent (LRM) of %s is not running".formatted(node),
+                        "the HA agent (LRM) on %s is not running".formatted(node),
                         advice));
             } else if (agent.state().matches("wait_for_agent_lock|lost_agent_lock")
                     && ha.on(node).stream().anyMatch(service -> isManaged(service, "started"))) {
                 faults.add(new Fault(
                         FaultId.of("lrm-without-lock", node),
-                        "the HA agent (LRM) of %s does not hold its lock".formatted(node),
+                        "the HA agent (LRM) on %s does not hold its lock".formatted(node),
                         advice));
             }
         });
@@ -66,7 +67,7 @@ record HaStatus(HighAvailability ha, Set<String> managed, long now) {
         return faults;
     }
 
-    /** Unknown state words, and resources and members that the status does not list. */
+    /** Returns unknown states, and resources and members that the status does not list. */
     List<String> unrecognized() {
         List<String> lines = new ArrayList<>();
         ha.nodes().forEach((node, state) -> {

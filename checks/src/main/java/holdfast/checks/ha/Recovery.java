@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What keeps HA from restarting a guest on another member.
+ * Determines what prevents HA from restarting a guest on another member.
  *
  * @param interfaces the network interfaces of each member that was read
  */
 record Recovery(GuestPlacement placement, HighAvailability ha, Map<String, Set<String>> interfaces) {
 
     static final String MOVE =
-            "move the disks to a shared storage, or replicate them (ZFS only); or take the guest out of HA: ha-manager remove vm:ID";
+            "move the disks to shared storage, replicate them (ZFS only), or remove the guest from HA: ha-manager remove vm:ID";
 
     private static final String RULES = "review the HA rules and groups in /etc/pve/ha";
 
@@ -77,7 +77,7 @@ record Recovery(GuestPlacement placement, HighAvailability ha, Map<String, Set<S
                     found,
                     FaultId.of("target-unavailable", target),
                     "%s is offline or in maintenance".formatted(target),
-                    "see the members' states: ha-manager status");
+                    "check the members' states: ha-manager status");
         }
         return found;
     }

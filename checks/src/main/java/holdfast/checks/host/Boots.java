@@ -32,10 +32,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The configuration that the next boot reads has none of the known faults that keep a node down. */
+/** Checks the configuration for the next boot for known faults that would keep the node from starting. */
 @CheckInfo(
         title = "Kernel, host name, mounts, network and services are set up for the next boot",
-        problem = "The node may not come back after a reboot",
+        problem = "The node may fail to start after a reboot",
         severity = Severity.HIGH,
         proxmoxOnly = false,
         tags = {"availability"},
@@ -63,7 +63,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         }
     }
 
-    /** What a node of a cluster, or one of its own, is nothing without. */
+    /** The services that a cluster member or a standalone node depends on. */
     private static final List<String> SERVICES = List.of(
             "ssh.service",
             "networking.service",
@@ -76,8 +76,8 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
             "pve-guests.service");
 
     /**
-     * To enable it would bring back its second name, sshd.service, and systemd 257 takes a service that runs for a stopped one
-     * when it gets another name.
+     * Enabling the unit would restore its alias sshd.service, and systemd 257 treats a running service as stopped when
+     * it gains an alias.
      */
     private static final String SSH = "systemctl add-wants -q multi-user.target ssh.service";
 
@@ -93,7 +93,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     public Verdict judge(Facts facts, Policy policy) {
         Startup startup = facts.startup();
         KernelStart kernel = startup.isContainer()
-                ? new KernelStart(List.of(), List.of(), "a container has its host's kernel")
+                ? new KernelStart(List.of(), List.of(), "a container uses its host's kernel")
                 : KernelStart.of(startup);
         List<Obstacle> obstacles = Stream.of(
                         kernel.obstacles().stream(),
@@ -101,7 +101,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                         startup.isProxmox() ? nextName(startup).stream() : Stream.<Obstacle>empty(),
                         startup.isProxmox() ? corosync(startup, facts.services()).stream() : Stream.<Obstacle>empty(),
                         startup.network().stream().flatMap(network -> network.obstacles(startup.name()).stream()),
-                        // systemd leaves out devices in a container (systemd-fstab-generator(8)).
+                        // systemd skips devices in a container (systemd-fstab-generator(8)).
                         startup.isContainer() ? Stream.<Obstacle>empty() : mounts(startup.mounts()),
                         startup.isProxmox() && startup.isNetworkPending()
                                 ? Stream.of(NETWORK)
@@ -129,33 +129,35 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
             return unknown("/etc/network/interfaces configures no address, and other network managers are not checked");
         }
         if (facts.services().get("ssh.service") == null) {
-            return unknown("systemd says nothing of ssh.service");
+            return unknown("systemd did not report the state of ssh.service");
         }
         if (!startup.isContainer() && startup.loader() instanceof Loader.Other) {
             return notApplicable(
-                    "neither GRUB nor proxmox-boot-tool starts this machine, and other boot loaders are not judged");
+                    "this machine uses neither GRUB nor proxmox-boot-tool, and other boot loaders are not checked");
         }
         return pass(
                 "%s%s, and no fault was found in the configuration for the next boot",
                 kernel.words(),
-                startup.isProxmox() ? ", %s is %s".formatted(startup.name().text(), addresses(startup.name())) : "");
+                startup.isProxmox()
+                        ? ", %s resolves to %s".formatted(startup.name().text(), addresses(startup.name()))
+                        : "");
     }
 
-    /** pmxcfs looks its node up and does not start without an address that others can reach. */
+    /** pmxcfs resolves the node's name, and does not start without a non-loopback address. */
     private static Optional<Obstacle> name(NodeName name) {
         String text = Clean.line(name.text(), 64);
         if (name.addresses().stream().allMatch(Cidr::isLoopback)) {
             return Optional.of(new Obstacle(
                     FaultId.of("name-not-routable", text, addresses(name)),
-                    "%s means %s, and pmxcfs does not start without an address that others can reach"
-                            .formatted(text, name.addresses().isEmpty() ? "nothing" : addresses(name)),
+                    "the host name %s resolves to %s, and pmxcfs does not start without a non-loopback address"
+                            .formatted(text, name.addresses().isEmpty() ? "no address" : addresses(name)),
                     Severity.HIGH,
                     hosts(text)));
         }
         if (name.addresses().stream().noneMatch(name.own()::contains)) {
             return Optional.of(new Obstacle(
                     FaultId.of("name-not-local", text, addresses(name)),
-                    "%s means %s, which is no address of this node: the others would look for it there"
+                    "the host name %s resolves to %s, which is not an address of this node: other members would connect to the wrong address"
                             .formatted(text, addresses(name)),
                     Severity.MEDIUM,
                     hosts(text)));
@@ -164,7 +166,8 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 ? Optional.empty()
                 : Optional.of(new Obstacle(
                         FaultId.of("name-not-in-hosts", text),
-                        "%s is not in /etc/hosts: while no name server answers, pmxcfs does not start".formatted(text),
+                        "the host name %s is not in /etc/hosts, so pmxcfs cannot start while DNS is unavailable"
+                                .formatted(text),
                         Severity.MEDIUM,
                         hosts(text)));
     }
@@ -175,7 +178,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 ? Optional.empty()
                 : Optional.of(new Obstacle(
                         FaultId.of("hostname-differs", name, startup.nextName()),
-                        "/etc/hostname has %s, but the node and its guests are registered as %s"
+                        "/etc/hostname contains %s, but the node and its guests are registered as %s"
                                 .formatted(
                                         startup.nextName().isEmpty()
                                                 ? "no name"
@@ -199,15 +202,15 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                                 .formatted(Clean.line(state.substring(MISSING.length()), 100)),
                         Severity.HIGH,
                         refused(
-                                "the file must be the same as on the other members",
+                                "the file must be identical to the one on the other members",
                                 "copy the file from another member")));
     }
 
     private static Remedy hosts(String name) {
         return refused(
-                "which of its addresses the cluster is to know the node by, only a person can tell",
-                "have one line of /etc/hosts name it, with its own address: ADDRESS %s.DOMAIN %s".formatted(name, name),
-                "look what it means then: getent ahosts " + name);
+                "holdfast cannot determine which of the node's addresses the cluster should use",
+                "add one line with the node's own address to /etc/hosts: ADDRESS %s.DOMAIN %s".formatted(name, name),
+                "then verify that the name resolves: getent ahosts " + name);
     }
 
     private static String addresses(NodeName name) {
@@ -223,33 +226,33 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     return mount.isMissing()
                             ? new Obstacle(
                                     FaultId.of("device-missing", mount.device(), mount.place()),
-                                    "/etc/fstab wants %s at %s, and it is not there: the start ends in a rescue shell"
+                                    "/etc/fstab mounts %s at %s, but the device is missing: the next boot will end in emergency mode"
                                             .formatted(Clean.line(mount.device(), 80), place),
                                     Severity.HIGH,
                                     refused(
-                                            "whether it comes back, only a person can tell",
-                                            "what there is: lsblk -f",
-                                            "take the line out of /etc/fstab, or add nofail to its options"))
+                                            "holdfast cannot determine whether the device will return",
+                                            "list the existing devices: lsblk -f",
+                                            "remove the line from /etc/fstab, or add nofail to its options"))
                             : new Obstacle(
                                     FaultId.of("not-mounted", mount.place()),
-                                    "/etc/fstab wants something at %s, and nothing is mounted there: should that fail, the start ends in a rescue shell"
+                                    "/etc/fstab lists %s, but it is not mounted: if the mount fails, the next boot will end in emergency mode"
                                             .formatted(place),
                                     Severity.LOW,
                                     refused(
-                                            "why it is not mounted, only a person can tell",
-                                            "mount it, or add noauto or nofail to its options in /etc/fstab"));
+                                            "holdfast cannot determine why the file system is not mounted",
+                                            "mount the file system, or add noauto or nofail to its options in /etc/fstab"));
                 });
     }
 
     private static final Obstacle NETWORK = new Obstacle(
             FaultId.of("network-pending"),
-            "other network settings wait in /etc/network/interfaces.new, and the next start takes them untried",
+            "/etc/network/interfaces.new contains pending network changes, which the next boot will apply untested",
             Severity.MEDIUM,
             refused(
-                    "which of the settings are right, only a person can tell",
-                    "what would change: diff -u /etc/network/interfaces /etc/network/interfaces.new",
-                    "apply them while you can look, in the web interface: node, System, Network, Apply Configuration",
-                    "or drop them: rm /etc/network/interfaces.new"));
+                    "holdfast cannot determine which network settings are correct",
+                    "review the changes: diff -u /etc/network/interfaces /etc/network/interfaces.new",
+                    "apply the changes now in the web interface, under the node's System > Network > Apply Configuration",
+                    "or discard the changes: rm /etc/network/interfaces.new"));
 
     private static Stream<Obstacle> services(Map<String, ServiceState> services) {
         ServiceState socket = services.get("ssh.socket");
@@ -264,18 +267,18 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         if (service.isActive() && service.unitFile().equals("masked")) {
             return Optional.of(new Obstacle(
                     FaultId.of("service-masked", name),
-                    "%s runs, but is masked: the next start leaves it out".formatted(name),
+                    "%s is running but masked, so it will not start at the next boot".formatted(name),
                     Severity.HIGH,
-                    refused("somebody masked it, and may have had a reason", "systemctl unmask " + name)));
+                    refused("the service may have been masked intentionally", "systemctl unmask " + name)));
         }
         if (service.isActive() && service.unitFile().matches("disabled|enabled-runtime")) {
             return Optional.of(new Obstacle(
                     FaultId.of("service-disabled", name),
-                    "%s runs, but is disabled: the next start leaves it out".formatted(name),
+                    "%s is running but disabled, so it will not start at the next boot".formatted(name),
                     Severity.HIGH,
                     Remedy.steps(new Change.Run(
                             name.equals("ssh.service") ? SSH : "systemctl enable -q " + name,
-                            "have %s started with the node".formatted(name),
+                            "enable %s at boot".formatted(name),
                             "systemctl disable -q " + name,
                             List.of(),
                             Duration.ofSeconds(30)))));
@@ -283,16 +286,16 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         return name.equals("networking.service") && service.active().equals("failed")
                 ? Optional.of(new Obstacle(
                         FaultId.of("service-failed", name),
-                        "networking.service failed when it was started: the network may not come up by itself",
+                        "networking.service failed to start, so the network may stay down after a reboot",
                         Severity.MEDIUM,
                         refused(
-                                "what failed has to be found out first",
+                                "the cause of the failure must be found first",
                                 "journalctl -b -u networking",
                                 "ifreload -a --syntax-check")))
                 : Optional.empty();
     }
 
-    /** All of it, or nothing: a fix is proved by a check that passes. */
+    /** Fixes either all faults or none, because a fix is verified by a passing check. */
     private static Remedy remedy(List<Obstacle> obstacles) {
         List<Remedy.Refused> refused = obstacles.stream()
                 .map(Obstacle::remedy)

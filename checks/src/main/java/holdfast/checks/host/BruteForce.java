@@ -31,10 +31,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Whoever guesses passwords is stopped, by whatever means: what counts is that he could not go on. */
+/** Checks that password guessing is stopped. It evaluates the effect, regardless of the mechanism. */
 @CheckInfo(
-        title = "Password guessing in the last day was stopped",
-        problem = "Password guessing is not stopped",
+        title = "Brute-force login attempts in the last 24 hours were blocked",
+        problem = "Brute-force login attempts are not blocked",
         severity = Severity.MEDIUM,
         proxmoxOnly = false,
         tags = {"access"},
@@ -45,7 +45,11 @@ import java.util.stream.Stream;
         })
 public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
 
-    /** @param fail2ban empty where it is not installed */
+    /**
+     * The failed logins and the defenses against them.
+     *
+     * @param fail2ban empty if it is not installed
+     */
     record Facts(
             FailedLogins logins,
             Optional<Fail2banState> fail2ban,
@@ -80,17 +84,17 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
                     ? jails
                     : pass(
                             facts.logins().failures().isEmpty()
-                                    ? "nobody has guessed for a day"
+                                    ? "no failed logins in the last 24 hours"
                                     : unstopped.isEmpty()
-                                            ? "nobody could guess a hundred times in an hour"
-                                            : "whoever guessed a hundred times in an hour is shut out now");
+                                            ? "no address exceeded 100 failed logins in an hour"
+                                            : "every address that exceeded 100 failed logins in an hour is now blocked");
         }
         List<String> evidence = free.stream()
-                .map(guesser -> "%s, by %s".formatted(guesser.address(), guesser.door().words))
+                .map(guesser -> "%s (%s)".formatted(guesser.address(), guesser.door().words))
                 .toList();
         return FaultId.addTo(
                         fail(
-                                "%s could guess more than a hundred times in an hour%s",
+                                "%s exceeded 100 failed logins in an hour and is not blocked%s",
                                 evidence.getFirst(), Plural.moreClauses(free.size(), 1)),
                         free.stream().map(guesser -> FaultId.of("not-banned", guesser.address(), guesser.door())))
                 .expected("a ban after a few failures")
@@ -185,25 +189,25 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
                         "make sure that /etc/pve is available: systemctl status pve-cluster"));
     }
 
-    /** Restarting fail2ban stops no address that is exempt, or that the running jails have already missed. */
+    /** Restarting fail2ban does not stop an address that is exempt, or that the running jails have already missed. */
     private Remedy remedy(Facts facts, List<Guesser> free, Policy policy) {
         List<Cidr> required = requiredExemptions(facts, policy).orElse(List.of());
         if (free.stream()
                 .allMatch(guesser -> isExempt(required, guesser)
                         || jails(facts, guesser).anyMatch(jail -> isExempt(jail.exempt(), guesser)))) {
             return Remedy.refused(
-                    "%s is exempt from bans, as a cluster member, by firewall.admin_networks or by fail2ban's ignoreip"
+                    "%s is exempt from bans because it is a cluster member, or is listed in firewall.admin_networks or fail2ban's ignoreip"
                             .formatted(free.getFirst().address()),
                     "find and stop the client at that address: holdfast access failures");
         }
         return isSetUp(facts)
                 ? Remedy.refused(
-                        "fail2ban is set up but did not stop " + free.getFirst().address(),
+                        "fail2ban is set up but did not ban " + free.getFirst().address(),
                         "check maxretry, findtime and bantime, and look for errors: grep -v INFO /var/log/fail2ban.log")
                 : setUp(facts, policy);
     }
 
-    /** The members, their migration networks and the admin networks; empty if some are unknown. */
+    /** Returns the members, their migration networks and the admin networks; empty if some are unknown. */
     private static Optional<List<Cidr>> requiredExemptions(Facts facts, Policy policy) {
         if (!(facts.membership() instanceof Reading.Known<Membership>(var membership))
                 || (membership.clustered() && membership.members() instanceof Reading.Unknown)) {
@@ -245,7 +249,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
                 .isPresent();
     }
 
-    /** Whether the kernel lets nothing of him in any more. */
+    /** Whether the kernel now blocks all connections from the attacker's address to the attacked service. */
     private static boolean isShutOut(Reading<PacketFilter> filter, Guesser guesser, Policy policy) {
         Optional<InetAddress> caller = Cidr.address(guesser.address());
         if (!(filter instanceof Reading.Known<PacketFilter>(var rules)) || caller.isEmpty()) {

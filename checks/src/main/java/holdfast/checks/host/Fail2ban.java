@@ -35,14 +35,16 @@ public final class Fail2ban {
 
     private static final Duration LIMIT = Duration.ofSeconds(45);
 
-    /** The filter's text is always the same. */
+    /** The model of the filter template, which has no variables. */
     public record Filter() {}
 
-    /** The text of the defaults is always the same. */
+    /** The model of the defaults template, which has no variables. */
     public record Defaults() {}
 
     /**
-     * @param port the API's port
+     * The model of the jail template.
+     *
+     * @param port the API port
      * @param exempt the networks that are never banned
      * @param sshPorts the ports that sshd listens on
      * @param otherJails the operator's own enabled jails, which get the same exemptions
@@ -74,10 +76,14 @@ public final class Fail2ban {
         return Remedy.refused(
                 "fail2ban is not installed, and holdfast does not install it",
                 "apt install fail2ban python3-systemd",
-                "then let holdfast set it up: holdfast fix --checks host.brute-force");
+                "then set up the jails: holdfast fix --checks host.brute-force");
     }
 
-    /** @param required the networks that must never be banned */
+    /**
+     * Returns the fix for an installed fail2ban.
+     *
+     * @param required the networks that must never be banned
+     */
     static Remedy remedy(Fail2banState state, List<Cidr> required, int apiPort) {
         if (state.configured().isEmpty()) {
             return Remedy.refused("fail2ban rejects its current configuration", "show the error: fail2ban-client -t");
@@ -91,7 +97,7 @@ public final class Fail2ban {
                 .toList();
         if (!others.stream().allMatch(JailName::isValid)) {
             return Remedy.refused(
-                    "a fail2ban jail has a name that holdfast cannot write",
+                    "a fail2ban jail name contains unsupported characters",
                     "use only letters, digits, '.', '_' and '-' in jail names");
         }
         Jail jail = new Jail(
@@ -105,10 +111,10 @@ public final class Fail2ban {
                 others.stream().map(JailName::new).toList());
         Remedy.Steps steps = Remedy.steps(changes(state, jail).toArray(Change[]::new))
                 .guarded()
-                .noting("five failed API logins within an hour ban an address for an hour. SSH keeps the node's own"
-                        + " limits: by default, five failures within ten minutes ban an address for ten minutes")
-                .noting("no jail bans cluster members, firewall.admin_networks or this run's address, and existing"
-                        + " exemptions are kept");
+                .noting(
+                        "five failed API logins within an hour ban an address for an hour; SSH keeps the node's own limits (by default, five failures within ten minutes ban an address for ten minutes)")
+                .noting(
+                        "no jail bans cluster members, firewall.admin_networks or this machine's address, and existing exemptions are preserved");
         return state.outdated().isEmpty()
                 ? steps
                 : steps.noting(
@@ -116,8 +122,8 @@ public final class Fail2ban {
     }
 
     /**
-     * Commands instead of a validation and a reload: an undo repeats those, which would start a stopped fail2ban without
-     * exemptions.
+     * Uses commands instead of a validation and a reload, because an undo repeats those and would start a stopped
+     * fail2ban without exemptions.
      */
     private static List<Change> changes(Fail2banState state, Jail jail) {
         List<Change> changes = new ArrayList<>();
@@ -147,7 +153,11 @@ public final class Fail2ban {
                                 restart.byHand())
                         : restart);
         changes.add(new Change.Run(
-                        TEST_LINES, "verify that each jail counts a test line", "", List.of(), LIMIT.multipliedBy(2))
+                        TEST_LINES,
+                        "verify that each jail counts a simulated login failure",
+                        "",
+                        List.of(),
+                        LIMIT.multipliedBy(2))
                 .byHand(""));
         return changes;
     }

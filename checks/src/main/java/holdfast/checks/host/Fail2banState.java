@@ -42,7 +42,11 @@ record Fail2banState(
         List<Integer> sshPorts,
         Optional<List<Cidr>> clusterNetworks) {
 
-    /** @param ports the ports and port ranges that a ban blocks */
+    /**
+     * The state of one jail.
+     *
+     * @param ports the ports and port ranges that a ban blocks
+     */
     record JailState(String name, List<Cidr> exempt, List<String> ports) {
 
         private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:[:-](\\d{1,5}))?");
@@ -62,7 +66,7 @@ record Fail2banState(
 
     private static final List<String> OUTDATED = List.of(Fail2ban.OUTDATED_JAIL, Fail2ban.UNDO_EXEMPTIONS);
 
-    /** Empty where fail2ban is not installed. */
+    /** Empty if fail2ban is not installed. */
     private static final Probe<Optional<Fail2banState>> STATE = Probe.command(
             "host.fail2ban",
             Perl.command(
@@ -131,7 +135,7 @@ record Fail2banState(
                 .toList();
     }
 
-    /** Host names are left out. */
+    /** Parses networks, ignoring host names. */
     private static List<Cidr> networks(String text) {
         return words(text).flatMap(word -> Cidr.enclosing(word).stream()).toList();
     }

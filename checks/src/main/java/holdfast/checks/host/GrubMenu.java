@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 record GrubMenu(List<Entry> entries, String choice, List<String> unrecognized) {
 
     /**
-     * @param kernel its version; empty for a submenu or an entry that starts something else
+     * A menu entry.
+     *
+     * @param kernel its version; empty for a submenu or an entry that boots something else
      * @param children the entries of a submenu
      */
     record Entry(String title, String id, String kernel, boolean hasInitrd, List<Entry> children) {
@@ -69,7 +71,7 @@ record GrubMenu(List<Entry> entries, String choice, List<String> unrecognized) {
             unrecognized.add("grub.cfg: default " + choice);
         }
         if (open.size() > 1) {
-            unrecognized.add("grub.cfg: the entry '%s' has no end"
+            unrecognized.add("grub.cfg: the entry '%s' is not terminated"
                     .formatted(open.getFirst().title()));
         }
         return new GrubMenu(List.copyOf(root.children()), choice, List.copyOf(unrecognized));
@@ -83,12 +85,12 @@ record GrubMenu(List<Entry> entries, String choice, List<String> unrecognized) {
                 .toList();
     }
 
-    /** The entry that GRUB starts. At each level, it falls back to the first one. */
+    /** Returns the entry that GRUB boots. At each level, GRUB falls back to the first one. */
     Entry started() {
         return select(entries, List.of(choice.split("(?<!>)>(?!>)", -1)));
     }
 
-    /** The kernel that is started, if the choice selects another entry than the first. */
+    /** Returns the kernel that is booted, if the default is not the first entry. */
     Optional<String> chosenKernel() {
         return Optional.of(started())
                 .filter(entry -> !entry.equals(select(entries, List.of()))

@@ -24,18 +24,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Whether the kernel that should start does.
+ * Determines whether the intended kernel will boot.
  *
- * @param obstacles what keeps it from that
+ * @param obstacles what prevents it
  * @param unread what could not be read
- * @param words what starts, where nothing is wrong
+ * @param words a description of what boots, if nothing is wrong
  */
 record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) {
 
     private static final String IMAGE = "vmlinuz-";
     private static final String DISK = "initrd.img-";
 
-    /** How {@code startup.pl} tells what a boot partition starts, among its files. */
+    /** The prefix with which {@code startup.pl} reports a boot partition's default entry among its files. */
     private static final String DEFAULT = "default ";
 
     private static final Change.Run REFRESH = new Change.Run(
@@ -46,7 +46,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
             Duration.ofMinutes(3));
 
     private static final Change.Run UPDATE_GRUB = new Change.Run(
-            "update-grub", "write GRUB's menu anew", "", List.of("/boot/grub/grub.cfg"), Duration.ofMinutes(2));
+            "update-grub", "regenerate the GRUB menu", "", List.of("/boot/grub/grub.cfg"), Duration.ofMinutes(2));
 
     static KernelStart of(Startup startup) {
         Optional<String> chosen =
@@ -55,14 +55,14 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         if (wanted.isEmpty()) {
             return broken(new Obstacle(
                     FaultId.of("no-kernel"),
-                    "there is no kernel%s in /boot".formatted(startup.isProxmox() ? " of Proxmox VE" : ""),
+                    "no%s kernel is installed in /boot".formatted(startup.isProxmox() ? " Proxmox VE" : ""),
                     Severity.HIGH,
                     refused(
-                            "which kernel this machine is to have, only a person can tell",
-                            "is /boot mounted? findmnt /boot",
+                            "the kernel to install is an administrator's decision",
+                            "check that /boot is mounted: findmnt /boot",
                             startup.isProxmox()
-                                    ? "install one: apt install proxmox-default-kernel"
-                                    : "install one: apt install linux-image-amd64")));
+                                    ? "install a kernel: apt install proxmox-default-kernel"
+                                    : "install a kernel: apt install linux-image-amd64")));
         }
         String kernel = wanted.get();
         for (String file : List.of(IMAGE + kernel, DISK + kernel)) {
@@ -70,19 +70,19 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                 boolean isPinned = startup.pinned().isPresent();
                 return broken(new Obstacle(
                         FaultId.of(startup.kernels().containsKey(file) ? "boot-file-empty" : "boot-file-missing", file),
-                        "%s is to start, and /boot/%s is %s"
+                        "%s is selected for the next boot, but /boot/%s is %s"
                                 .formatted(
                                         name(kernel),
                                         Clean.line(file, 80),
-                                        startup.kernels().containsKey(file) ? "empty" : "not there"),
+                                        startup.kernels().containsKey(file) ? "empty" : "missing"),
                         Severity.HIGH,
                         refused(
-                                "its installation did not come to its end, and why has to be found out first",
-                                "is /boot full? df -h /boot",
+                                "the kernel installation is incomplete, and the cause must be found first",
+                                "check whether /boot is full: df -h /boot",
                                 isPinned
-                                        ? "if it is not wanted any more: proxmox-boot-tool kernel unpin"
-                                        : "finish what was begun: dpkg --configure -a",
-                                "make the file anew: update-initramfs -c -k " + Shell.word(kernel))));
+                                        ? "if the pinned kernel is no longer needed: proxmox-boot-tool kernel unpin"
+                                        : "complete the installation: dpkg --configure -a",
+                                "regenerate the initramfs: update-initramfs -c -k " + Shell.word(kernel))));
             }
         }
         return switch (startup.loader()) {
@@ -97,10 +97,10 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
     }
 
     private static String name(String kernel) {
-        return "the kernel " + Clean.line(kernel, 60);
+        return "kernel " + Clean.line(kernel, 60);
     }
 
-    /** Proxmox VE copies its own kernels alone; elsewhere GRUB starts the newest of all. */
+    /** Proxmox VE copies only its own kernels. On other systems, GRUB boots the newest of all. */
     private static Optional<String> newest(Startup startup) {
         return startup.kernels().keySet().stream()
                 .filter(file -> file.startsWith(IMAGE) && (!startup.isProxmox() || file.endsWith("-pve")))
@@ -120,8 +120,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                 all.files().entrySet()) {
             switch (one.getValue()) {
                 case Reading.Unknown<Optional<Map<String, Long>>>(var why) ->
-                    unread.add(
-                            "the boot partition %s cannot be read (%s)".formatted(one.getKey(), Clean.line(why, 200)));
+                    unread.add("boot partition %s cannot be read (%s)".formatted(one.getKey(), Clean.line(why, 200)));
                 case Reading.Known<Optional<Map<String, Long>>>(var files) -> {
                     if (files.isEmpty()) {
                         gone.add(one.getKey());
@@ -142,7 +141,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                                             wanted, startup.pinned().isPresent()));
                     booted.add(name(wanted));
                     lack.ifPresent(fault -> {
-                        stale.add("the boot partition %s %s".formatted(one.getKey(), fault.text()));
+                        stale.add("boot partition %s %s".formatted(one.getKey(), fault.text()));
                         staleIds.add(FaultId.of(
                                 fault.id().key(), one.getKey(), fault.id().value()));
                     });
@@ -159,20 +158,20 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                     severity,
                     Remedy.steps(REFRESH)
                             .settlingWithin(Duration.ofSeconds(20))
-                            .noting("an undo leaves the kernels where they were copied to")));
+                            .noting("undo leaves the copied kernels on the boot partitions")));
         }
         if (!gone.isEmpty() || all.files().isEmpty()) {
             obstacles.add(new Obstacle(
                     FaultId.of("boot-partition-missing", gone),
                     gone.isEmpty()
-                            ? "/etc/kernel/proxmox-boot-uuids names no boot partition"
-                            : "the boot partition %s is not there".formatted(String.join(", ", gone)),
+                            ? "/etc/kernel/proxmox-boot-uuids lists no boot partition"
+                            : "boot partition %s is missing".formatted(String.join(", ", gone)),
                     severity,
                     refused(
-                            "which partition of which disk is to take its place, only a person can tell",
-                            "a disk that took another one's place needs a boot partition, too: proxmox-boot-tool format /dev/PARTITION && proxmox-boot-tool init /dev/PARTITION"
+                            "holdfast cannot determine which partition should become the boot partition",
+                            "set up a boot partition on the replacement disk: proxmox-boot-tool format /dev/PARTITION && proxmox-boot-tool init /dev/PARTITION"
                                     + (isGrub ? " grub" : ""),
-                            "then forget those that are gone: proxmox-boot-tool clean")));
+                            "then remove the missing partitions from the list: proxmox-boot-tool clean")));
         }
         return new KernelStart(
                 obstacles,
@@ -181,12 +180,12 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                         .formatted(
                                 String.join(" or ", booted),
                                 all.files().size() == 1
-                                        ? "its boot partition"
+                                        ? "the boot partition"
                                         : "all %d boot partitions"
                                                 .formatted(all.files().size())));
     }
 
-    /** What is wrong with the entry that GRUB starts from a boot partition. */
+    /** Returns the fault of the entry that GRUB boots from a boot partition, if any. */
     private static Optional<FaultMessage> otherGrubDefault(
             String kernel, Optional<GrubMenu> menu, Partition partition, Startup startup) {
         if (menu.isEmpty()) {
@@ -197,18 +196,18 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         }
         GrubMenu.Entry entry = menu.get().started();
         if (isRecovery(entry)) {
-            return Optional.of(new FaultMessage(FaultId.of("recovery-mode"), "starts in recovery mode"));
+            return Optional.of(new FaultMessage(FaultId.of("recovery-mode"), "boots into recovery mode"));
         }
         if (!isSame(entry.kernel(), kernel)) {
             return Optional.of(new FaultMessage(
                     FaultId.of("other-default", kernel, entry.kernel().isEmpty() ? entry.title() : entry.kernel()),
-                    "starts %s, not %s".formatted(name(entry), name(kernel))));
+                    "boots %s instead of %s".formatted(name(entry), name(kernel))));
         }
         return entry.hasInitrd()
                 ? partition.lack(entry.kernel(), startup.kernels())
                 : Optional.of(new FaultMessage(
                         FaultId.of("without-initrd", kernel),
-                        "starts %s without its initial RAM disk".formatted(name(kernel))));
+                        "boots %s without its initramfs".formatted(name(kernel))));
     }
 
     private static boolean isRecovery(GrubMenu.Entry entry) {
@@ -222,9 +221,9 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
     }
 
     /**
-     * What lies on one boot partition, as proxmox-boot-tool lays it out.
+     * The contents of one boot partition, in the layout of proxmox-boot-tool.
      *
-     * @param files by their paths in small letters
+     * @param files the sizes of its files, by lower-case path
      */
     private record Partition(boolean isUefi, Map<String, Long> files) {
 
@@ -236,7 +235,10 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
             return isGrub() ? "" : "efi/proxmox/%s/".formatted(kernel);
         }
 
-        /** What systemd-boot starts instead: a pin, or its end, reaches the partition with the next refresh only. */
+        /**
+         * Returns what systemd-boot boots instead. Pinning or unpinning a kernel reaches the partition only with the
+         * next refresh.
+         */
         Optional<FaultMessage> otherDefault(String kernel, boolean isPinned) {
             return files.keySet().stream()
                     .filter(file -> file.startsWith(DEFAULT))
@@ -247,21 +249,24 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                             && (isPinned || !entry.matches("proxmox-\\*(?:\\.conf)?")))
                     .map(entry -> new FaultMessage(
                             FaultId.of("other-default", kernel, entry),
-                            "starts %s, not %s".formatted(Clean.line(entry, 80), name(kernel))));
+                            "boots %s instead of %s".formatted(Clean.line(entry, 80), name(kernel))));
         }
 
-        /** What is wrong with a kernel there. A copy that has another size was cut off when the partition was full, or is old. */
+        /**
+         * Returns the fault of a kernel on this partition, if any. A copy with a different size is outdated, or was
+         * truncated when the partition was full.
+         */
         Optional<FaultMessage> lack(String kernel, Map<String, Long> kernels) {
             for (String file : List.of(IMAGE + kernel, DISK + kernel)) {
                 Long size = files.get((folder(kernel) + file).toLowerCase(Locale.ROOT));
                 if (size == null) {
                     return Optional.of(
-                            new FaultMessage(FaultId.of("kernel-missing", kernel), "does not have " + name(kernel)));
+                            new FaultMessage(FaultId.of("kernel-missing", kernel), "does not contain " + name(kernel)));
                 }
                 if (!size.equals(kernels.get(file))) {
                     return Optional.of(new FaultMessage(
                             FaultId.of("size-differs", file),
-                            "has another %s than /boot: %d bytes, not %d"
+                            "has a copy of %s that differs from /boot: %d bytes instead of %d"
                                     .formatted(Clean.line(file, 80), size, kernels.get(file))));
                 }
             }
@@ -269,10 +274,10 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
             return folder(kernel).isEmpty() || files.containsKey(entry)
                     ? Optional.empty()
                     : Optional.of(new FaultMessage(
-                            FaultId.of("no-menu-entry", kernel), "has no entry in its menu for " + name(kernel)));
+                            FaultId.of("no-menu-entry", kernel), "has no menu entry for " + name(kernel)));
         }
 
-        /** Whether it has none of that kernel, and so starts an older one. */
+        /** Whether the partition lacks this kernel, and therefore boots an older one. */
         boolean startsAnother(String kernel) {
             String wanted = (IMAGE + kernel).toLowerCase(Locale.ROOT);
             return files.keySet().stream().noneMatch(file -> file.endsWith(wanted))
@@ -280,7 +285,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         }
     }
 
-    /** Two builds of one version, for the old and the new release of Debian, are sorted in either order. */
+    /** Two builds of one version, for the old and the new Debian release, may be sorted in either order. */
     private static boolean isSame(String one, String other) {
         return one.replaceFirst("[-~+]bpo\\d+", "").equals(other.replaceFirst("[-~+]bpo\\d+", ""));
     }
@@ -293,11 +298,11 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         if (!kernels.contains(kernel)) {
             return broken(new Obstacle(
                     FaultId.of("grub-lacks-kernel", kernel, kernels),
-                    "GRUB's menu does not have %s%s"
+                    "the GRUB menu does not list %s%s"
                             .formatted(
                                     name(kernel),
                                     kernels.isEmpty()
-                                            ? ", nor any other"
+                                            ? " or any other kernel"
                                             : ", only " + Clean.line(String.join(", ", kernels), 300)),
                     kernels.stream().anyMatch(one -> startup.kernels().containsKey(IMAGE + one))
                             ? Severity.MEDIUM
@@ -308,10 +313,10 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         if (isRecovery(entry)) {
             return broken(new Obstacle(
                     FaultId.of("grub-recovery-mode"),
-                    "GRUB starts in recovery mode, without network",
+                    "GRUB boots into recovery mode, without networking",
                     Severity.HIGH,
                     refused(
-                            "the default entry was set by hand",
+                            "the default GRUB entry was set manually",
                             "change GRUB_DEFAULT in /etc/default/grub, then: update-grub")));
         }
         boolean isInstalled =
@@ -319,21 +324,21 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
         Severity severity = isInstalled && entry.hasInitrd() ? Severity.MEDIUM : Severity.HIGH;
         if (isInstalled && isSame(entry.kernel(), kernel)) {
             return entry.hasInitrd()
-                    ? new KernelStart(List.of(), List.of(), "GRUB starts " + name(entry))
+                    ? new KernelStart(List.of(), List.of(), "GRUB boots " + name(entry))
                     : broken(new Obstacle(
                             FaultId.of("grub-without-initrd", entry.kernel()),
-                            "GRUB's menu starts %s without its initial RAM disk".formatted(name(entry)),
+                            "GRUB boots %s without its initramfs".formatted(name(entry)),
                             severity,
                             Remedy.steps(UPDATE_GRUB)));
         }
-        String other = "GRUB starts %s, not %s".formatted(name(entry), name(kernel));
+        String other = "GRUB boots %s instead of %s".formatted(name(entry), name(kernel));
         if (startup.pinned().isPresent()) {
             return broken(new Obstacle(
                     FaultId.of("grub-ignores-pin", kernel, entry.kernel(), entry.id()),
                     other + ", which is pinned",
                     severity,
                     refused(
-                            "the pin and GRUB's default entry disagree",
+                            "the pinned kernel differs from GRUB's default entry",
                             "pin the kernel again: proxmox-boot-tool kernel pin " + Shell.word(kernel))));
         }
         if (entry.kernel().isEmpty()) {
@@ -342,14 +347,14 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                     other,
                     severity,
                     refused(
-                            "the default entry may have been chosen on purpose",
+                            "the default GRUB entry may have been chosen intentionally",
                             "correct GRUB_DEFAULT in /etc/default/grub, then run: update-grub")));
         }
         return broken(
                 isInstalled && startup.isProxmox() && !entry.kernel().endsWith("-pve")
                         ? new Obstacle(
                                 FaultId.of("grub-debian-kernel", entry.kernel()),
-                                "GRUB starts %s, which is not Proxmox VE's".formatted(name(entry)),
+                                "GRUB boots %s, which is not a Proxmox VE kernel".formatted(name(entry)),
                                 severity,
                                 refused(
                                         "removing packages is a manual step",

@@ -98,7 +98,7 @@ record NetworkConfig(
             Set<String> stack = new LinkedHashSet<>();
             collect(name, stack);
             started.addAll(stack);
-            // A spare network card that is missing does no harm.
+            // A missing spare network card does no harm.
             boolean isUsed = stack.size() > 1 || !values(name, "address").isEmpty();
             stack.stream()
                     .filter(port -> isUsed && !isAvailable(port))
@@ -120,7 +120,7 @@ record NetworkConfig(
                 && started.stream().noneMatch(name -> hasAddress(name, node) || mayGetAddress(name, node))) {
             obstacles.add(obstacle(
                     FaultId.of("address-not-configured", node.text()),
-                    "no interface that starts at boot has the address of " + node.text(),
+                    "no interface that starts at boot is configured with the address of " + node.text(),
                     // A VPN or routing service may set it.
                     links.keySet().stream().anyMatch(name -> name.matches("(?:wg|tailscale|zt|tun|dummy).*"))
                             ? Severity.LOW
@@ -139,7 +139,7 @@ record NetworkConfig(
                         "compare /etc/network/interfaces with the running interfaces: ip -br address"));
     }
 
-    /** Adds an interface and all that are below it. */
+    /** Adds an interface and all interfaces below it. */
     private void collect(String name, Set<String> stack) {
         if (name.equals("none") || !stack.add(name)) {
             return;

@@ -5,8 +5,8 @@ import holdfast.check.FaultId;
 import holdfast.check.Severity;
 
 /**
- * Something that keeps a node from coming back as it is.
+ * A fault that would keep a node from starting correctly after a reboot.
  *
- * @param words what is wrong, where
+ * @param words what is wrong, and where
  */
 record Obstacle(FaultId id, String words, Severity severity, Remedy remedy) {}

@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Only accounts that the policy names have a user id, group or sudo rule that is equivalent to root. */
+/** Checks that only accounts listed in the policy have a user id, group or sudo rule that is equivalent to root. */
 @CheckInfo(
         title = "Only approved accounts have root access by user id, group or sudo",
         problem = "Unapproved account with root access, or an empty or copied password",
@@ -45,7 +45,11 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
 
     record Facts(Accounts accounts, LoginUsed login) {}
 
-    /** @param isUnnamed whether the only fault is that the policy does not name the account */
+    /**
+     * An account that fails the check.
+     *
+     * @param isUnnamed whether the only fault is that the policy does not list the account
+     */
     private record Violation(FaultId id, Account account, String why, Severity severity, boolean isUnnamed) {
         String words() {
             return "%s %s".formatted(name(account.name()), why);
@@ -91,7 +95,8 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                             fail("%s%s", violations.getFirst().words(), Plural.moreClauses(violations.size(), 1)),
                             violations.stream().map(Violation::id))
                     .severity(violations.getFirst().severity())
-                    .expected("root, this run's user, and those of host.root_users and sshd.break_glass")
+                    .expected(
+                            "only root, holdfast's login user, and the accounts in host.root_users and sshd.break_glass")
                     .actual(names(violations))
                     .evidence(violations.stream().map(Violation::words).toList())
                     .remedy(remedy(violations, accounts, policy));
@@ -102,14 +107,14 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                 .toList();
         if (!unread.isEmpty()) {
             return unknown(
-                    "the sudo rules of %s are not known: 'sudo -l -U' failed, timed out or printed an unrecognized rule",
+                    "the sudo rules of %s are unknown: 'sudo -l -U' failed, timed out or printed an unrecognized rule",
                     Plural.list(unread, 5));
         }
         if (!accounts.isWhole()) {
             return unknown("the list of accounts is incomplete");
         }
         return pass(
-                "who can become root: %s",
+                "accounts with root access: %s",
                 active.stream()
                         .map(Account::name)
                         .filter(privileged::contains)
@@ -134,7 +139,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
             violations.add(new Violation(
                     FaultId.of("empty-password", account.name()),
                     account,
-                    "has an empty password: it can be used from the console and from any other account",
+                    "has an empty password, so the account can be used from the console and from any other account",
                     isPrivileged ? Severity.CRITICAL : Severity.HIGH,
                     false));
         }
@@ -149,11 +154,11 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
         return violations;
     }
 
-    /** How an account becomes root. */
+    /** Describes how an account can become root. */
     private static String routes(Account account, Accounts accounts, Set<String> privileged) {
         List<String> routes = new ArrayList<>();
         if (account.isRoot()) {
-            routes.add("has root's user id 0");
+            routes.add("has user id 0");
         }
         List<Rule> rules = accounts.sudo().of(account.name()).stream()
                 .filter(rule -> Accounts.leadsTo(rule, privileged))
@@ -188,7 +193,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                 violations.stream().filter(violation -> !violation.isUnnamed()).toList();
         if (!faults.isEmpty()) {
             return refused(
-                    "a password is for its owner to choose",
+                    "passwords must be set by the account's owner",
                     faults.stream()
                             .map(violation ->
                                     "passwd " + Shell.quote(violation.account().name()))
@@ -197,7 +202,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                             .toArray(String[]::new));
         }
         if (policy.host().rootUsers().isEmpty()) {
-            return manual("the policy does not say who may become root", violations, accounts);
+            return manual("the policy does not list the accounts that may become root", violations, accounts);
         }
         for (Violation violation : violations) {
             Account account = violation.account();
@@ -216,19 +221,19 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                         .map(PrivilegedUsers::expire)
                         .toArray(Change[]::new))
                 .guarded()
-                .noting("open sessions continue; to end them: loginctl terminate-user USER");
+                .noting("open sessions stay active; to end them: loginctl terminate-user USER");
     }
 
     private static Remedy manual(String why, List<Violation> violations, Accounts accounts) {
         List<String> advice = new ArrayList<>();
         advice.add(
                 "approve the accounts that need root access: host: { root_users: [%s] }".formatted(names(violations)));
-        advice.add("remove the sudo rules or groups of the others; to list the rules: sudo -l -U "
+        advice.add("remove the sudo rules or groups of the other accounts; to list the rules: sudo -l -U "
                 + Shell.quote(violations.getFirst().account().name()));
         if (violations.stream()
                 .flatMap(violation -> accounts.sudo().of(violation.account().name()).stream())
                 .anyMatch(rule -> rule.givesControl() && !rule.program().equals("ALL"))) {
-            advice.add("list a command that cannot give root access in host.accepted_sudo_commands");
+            advice.add("if a command cannot give root access, add it to host.accepted_sudo_commands");
         }
         return refused(why, advice.toArray(String[]::new));
     }
@@ -238,7 +243,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
         String user = Shell.quote(account.name());
         return new Change.Run(
                 "chage -E 0 -- " + user,
-                "let the account %s expire".formatted(name(account.name())),
+                "expire the account %s".formatted(name(account.name())),
                 "chage -E %s -- %s".formatted(Shell.quote(account.expires()), user),
                 List.of(),
                 Duration.ofSeconds(20));

@@ -18,19 +18,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the next start of a node hangs on.
+ * The configuration that a node's next boot depends on.
  *
- * @param isContainer whether another machine's kernel runs it
- * @param isProxmox whether pmxcfs is installed, which has to find the node's address by its name
+ * @param isContainer whether it runs on another machine's kernel
+ * @param isProxmox whether pmxcfs is installed, which must resolve the node's name to its address
  * @param name the node's own name
  * @param nextName the host name in {@code /etc/hostname}, without a domain
  * @param corosync the state of corosync's key; empty without a {@code corosync.conf}
  * @param network the contents of {@code /etc/network/interfaces}; read on Proxmox VE only
  * @param mounts the lines of {@code /etc/fstab}
- * @param isNetworkPending whether other network settings take the place of these with the next start
- * @param kernels the kernels and initial RAM disks in {@code /boot}, by their files' names, with their sizes
- * @param pinned the kernel that the operator wants
- * @param loader where the kernel is started from
+ * @param isNetworkPending whether the next boot applies pending network changes
+ * @param kernels the sizes of the kernels and initramfs images in {@code /boot}, by file name
+ * @param pinned the pinned kernel
+ * @param loader the boot loader
  */
 record Startup(
         boolean isContainer,
@@ -47,12 +47,12 @@ record Startup(
         implements Partial {
 
     /**
-     * A name and what it means.
+     * A host name and how it resolves.
      *
      * @param text without a domain
-     * @param isSettled whether the node knows it without asking a server
+     * @param isSettled whether it resolves without DNS
      * @param addresses what it resolves to
-     * @param own all addresses that the node has
+     * @param own all addresses of the node
      */
     record NodeName(String text, boolean isSettled, Set<Cidr> addresses, Set<Cidr> own) {
         NodeName {
@@ -64,12 +64,12 @@ record Startup(
     /**
      * A line of {@code /etc/fstab} (fstab(5)).
      *
-     * @param isMissing whether its device is not there
-     * @param isMounted whether something is mounted at its place
-     * @param options those for which the start does not wait for it
-     * @param type of the file system
-     * @param device what the line calls it
-     * @param place the directory
+     * @param isMissing whether its device is missing
+     * @param isMounted whether something is mounted at its mount point
+     * @param options those of its options that keep the boot from waiting for it
+     * @param type the file system type
+     * @param device the device as the line names it
+     * @param place the mount point
      */
     record Mount(boolean isMissing, boolean isMounted, List<String> options, String type, String device, String place) {
 
@@ -80,22 +80,21 @@ record Startup(
             options = List.copyOf(options);
         }
 
-        /** Whether the start ends in a rescue shell without it (systemd.mount(5)). */
+        /** Whether the boot ends in emergency mode if this mount fails (systemd.mount(5)). */
         boolean isNeeded() {
             return place.startsWith("/") && !type.equals("swap") && !REMOTE.contains(type) && options.isEmpty();
         }
     }
 
-    /** What starts the kernel. */
+    /** The boot loader. */
     sealed interface Loader {
 
         /**
-         * Partitions that proxmox-boot-tool copies kernels to.
+         * The partitions that proxmox-boot-tool copies kernels to.
          *
-         * @param isUefi whether the machine was started by UEFI
-         * @param files what each of them holds, by the files' paths in small letters with their sizes; empty where the
-         *     partition is not there
-         * @param menus GRUB's menu on those that have one
+         * @param isUefi whether the machine was booted by UEFI
+         * @param files for each partition, the file sizes by lower-case path; empty if the partition is missing
+         * @param menus the GRUB menu of each partition that has one
          */
         record Partitions(
                 boolean isUefi, Map<String, Reading<Optional<Map<String, Long>>>> files, Map<String, GrubMenu> menus)
@@ -104,7 +103,7 @@ record Startup(
         /** GRUB with its configuration in {@code /boot}. */
         record Grub(GrubMenu menu) implements Loader {}
 
-        /** Another one. */
+        /** Any other boot loader. */
         record Other() implements Loader {}
     }
 
@@ -147,7 +146,10 @@ record Startup(
             case Loader.Other other -> Stream.empty();
         };
         return Stream.of(
-                        corosync.filter(String::isBlank).map(any -> "the state of corosync's key is empty").stream(),
+                        corosync
+                                .filter(String::isBlank)
+                                .map(any -> "the state of the corosync key was not reported")
+                                .stream(),
                         network.stream().flatMap(config -> config.unrecognized().stream()),
                         menus.filter(menu -> !isContainer).flatMap(menu -> menu.unrecognized().stream()),
                         mounts.stream()
@@ -169,7 +171,7 @@ record Startup(
         boolean isInHosts = !needed(sections, "hosts").isBlank();
         String resolved = isInHosts
                 ? needed(sections, "hosts")
-                // It fails where nobody knows the name.
+                // The lookup fails if the name does not resolve.
                 : sections.section("resolved").map(Sections.Section::text).orElse("");
         return new Startup(
                 is(sections, "container"),

@@ -1,4 +1,4 @@
-# Reads fail2ban's state. Arguments: holdfast's jail file, then the files of earlier versions. Given: sections.pl.
+# Reads fail2ban's state. Arguments: holdfast's jail file, then the files of earlier versions. Requires sections.pl.
 # Only jail names, exemptions and ports leave the node: the configuration can contain API keys.
 my ($file, @outdated) = @ARGV;
 if (!installed("fail2ban-client") || !-e "/etc/fail2ban/jail.conf") { absent("unit"); section("finished"); exit 0 }

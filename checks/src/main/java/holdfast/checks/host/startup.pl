@@ -1,16 +1,17 @@
-# What the next start of this machine hangs on. A boot partition is read as its device has it: to mount it would change the node.
-# Given: sections.pl.
+# Reads the configuration that the next boot depends on. A boot partition is read from its raw device, because mounting
+# it would change the node. Requires sections.pl.
 $patience = 3;
 sub first_line { return ((slurp($_[0]) // "") =~ /^([^\n]*)/)[0] // "" }
 
-# The files of a FAT32 file system that matter for a start, each with its size, in small letters as the names there mean the same.
+# Lists the boot-related files of a FAT32 file system with their sizes. Names are in lower case, because FAT ignores
+# case.
 sub boot_partition {
     my ($device) = @_;
     open(my $in, "<:raw", $device) or die "$device: $!\n";
     my $at = sub {
         my ($offset, $length) = @_;
         sysseek($in, $offset, 0);
-        (sysread($in, my $bytes, $length) // die "$device: $!\n") == $length or die "$device: its file system is cut off\n";
+        (sysread($in, my $bytes, $length) // die "$device: $!\n") == $length or die "$device: the file system is truncated\n";
         return $bytes;
     };
     my $head = $at->(0, 512);
@@ -34,7 +35,7 @@ sub boot_partition {
             my ($first, $kind) = unpack "C x10 C", $_;
             last if !$first;
             if ($first != 0xe5 && ($kind & 0x3f) == 0x0f) {
-                # A part of a long name, the last one first.
+                # A part of a long file name. The parts are stored in reverse order.
                 my ($part) = join("", map { chr($_ < 127 ? $_ : 63) } unpack "v*", substr($_, 1, 10) . substr($_, 14, 12) . substr($_, 28, 4)) =~ /^([^\0]*)/;
                 $name = $part . $name;
                 next;
@@ -57,7 +58,7 @@ sub boot_partition {
                 $list .= "$bytes $path$_\n";
                 $environment = substr($chain->($start), 0, $bytes) if "$path$_" eq "grub/grubenv";
                 $menu = substr($chain->($start), 0, $bytes) if "$path$_" eq "grub/grub.cfg";
-                # What systemd-boot starts.
+                # The default entry of systemd-boot.
                 $list .= "0 default $1\n" if "$path$_" eq "loader/loader.conf" && substr($chain->($start), 0, $bytes) =~ /^\s*default\s+(\S+)/m;
             }
             elsif ("$path$_" =~ m{^(?:grub|efi|efi/proxmox(?:/[^/]+)?|loader|loader/entries)$}) { $walk->("$path$_/", $start) }
@@ -120,7 +121,7 @@ sub matching {
 
 contents("container", "/run/systemd/container");
 section("proxmox", "", -e "/usr/bin/pmxcfs" ? 0 : 1);
-my ($me) = first_line("/proc/sys/kernel/hostname") =~ /^([^.\s]+)/ or give_up("the node has no name");
+my ($me) = first_line("/proc/sys/kernel/hostname") =~ /^([^.\s]+)/ or give_up("the node has no host name");
 section("name", $me);
 section("next-name", (needed("/etc/hostname") =~ /^\s*([^#.\s]+)/m)[0]);
 my $named = join "", map { /^\s*([0-9a-fA-F:.]+)\s(?:[^#]*\s)?\Q$me\E(?=[\s#]|$)/i ? "$1\n" : () } split /\n/, needed("/etc/hosts");
@@ -129,7 +130,7 @@ told("resolved", "getent", "ahosts", $me) unless $named;
 section("fallback", "", needed("/etc/nsswitch.conf") =~ /^hosts:.*\bmyhostname\b/m ? 0 : 1);
 section("own", join "\n", own_addresses());
 
-# What else stands in a line may be a password, and so may a source that is no device.
+# The rest of a line may contain a password, and so may a source that is not a device.
 my %mounted = map { (split / /)[1] => 1 } split /\n/, slurp("/proc/1/mounts") // give_up("/proc/1/mounts: $!");
 my $mounts = "";
 for (split /\n/, needed("/etc/fstab")) {
@@ -138,7 +139,7 @@ for (split /\n/, needed("/etc/fstab")) {
     my $path = $what;
     if ($what =~ /^(UUID|LABEL|PARTUUID|PARTLABEL)="?([^"]*)/) {
         my ($by, $value) = (lc $1, $2);
-        # As udev writes it (systemd, encode_devnode_name).
+        # Encode the value as udev does (systemd, encode_devnode_name).
         $value =~ s/\\040/ /g;
         $value =~ s/([^A-Za-z0-9#+.:=\@_\x80-\xff-])/sprintf "\\x%02x", ord $1/ge;
         $path = "/dev/disk/by-$by/$value";
@@ -169,7 +170,7 @@ if (-e "/usr/bin/pmxcfs") {
         return ((-s $key || 0) >= 128 ? "key present" : "missing $key");
     });
 }
-# Proxmox VE's own service puts it in the place of the other one with the next start.
+# At the next boot, a Proxmox VE service replaces /etc/network/interfaces with this file.
 if (-e "/etc/network/interfaces.new") { section("network", needed("/etc/network/interfaces.new") eq needed("/etc/network/interfaces") ? "same" : "other") } else { absent("network") }
 
 opendir(my $boot, "/boot") or give_up("/boot: $!");

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Nobody guesses passwords or tokens, and nobody has guessed right. */
+/** Checks the journal for guessed passwords or tokens, and for a guess that may have succeeded. */
 @CheckInfo(
         title = "The journal shows few failed logins",
         problem = "Passwords or tokens are being guessed",
@@ -38,13 +38,13 @@ import java.util.stream.Stream;
         })
 public final class AuthFailures implements Check.OfCluster<FailedLogins> {
 
-    /** A day: what every scan that runs once a day sees whole. */
+    /** One day, so that daily scans cover the journal without gaps. */
     private static final int HOURS = 24;
 
     /**
-     * Failures that have an address, a user or neither in common.
+     * Failures that share an address or a user, or that used a token.
      *
-     * @param what in words, with its article
+     * @param what a phrase that describes them, such as "from ADDRESS"
      */
     private record Group(FaultId id, String what, long count) {}
 
@@ -81,15 +81,15 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
         int limit = policy.logging().maxFailedLogins();
         if (!breaches.isEmpty()) {
             return FaultId.addTo(
-                            fail("a password was accepted after many that were not: %s", breaches.getFirst()),
+                            fail("a password login succeeded after many failed attempts: %s", breaches.getFirst()),
                             breachIds.stream())
                     .severity(Severity.CRITICAL)
-                    .expected("no password guessed")
-                    .actual("perhaps %d".formatted(breaches.size()))
+                    .expected("no successful login after repeated failures")
+                    .actual("%d possibly guessed".formatted(breaches.size()))
                     .evidence(breaches)
                     .advice(
-                            "ask its owner whether it was he; if not, lock the account and look what was done",
-                            "then allow keys only: see sshd.password-authentication");
+                            "confirm the login with the account's owner; if it was unauthorized, lock the account and review its activity",
+                            "then allow only key-based logins: see sshd.password-authentication");
         }
         List<Group> all = groups(logs);
         List<Group> groups = all.stream()
@@ -99,7 +99,7 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
         if (!groups.isEmpty()) {
             return FaultId.addTo(
                             fail(
-                                    "%s logins failed in a day %s%s",
+                                    "%s logins failed in the last 24 hours %s%s",
                                     groups.getFirst().count(),
                                     groups.getFirst().what(),
                                     groups.size() > 1
@@ -111,40 +111,42 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
                             groups.stream().map(Group::id))
                     .expected("at most %d from one address or for one user".formatted(limit))
                     .comparedOn("max-failed-logins", limit)
-                    .actual("more")
+                    .actual("more than " + limit)
                     .evidence(groups.stream()
                             .limit(12)
                             .map(group -> "%s: %s".formatted(group.what(), group.count()))
                             .toList())
                     .advice(
-                            "see who it is: holdfast access failures",
-                            "close the port to strangers: see firewall.exposure",
-                            "have guessers stopped: see host.brute-force");
+                            "find the source of the failed logins: holdfast access failures",
+                            "close the port to untrusted networks: see firewall.exposure",
+                            "block brute-force attempts: see host.brute-force");
         }
         return silent.isEmpty()
                 ? pass(
-                        "%s from one address or for one user in a day; more than %d would be guessing",
+                        "%s from any one address or for any one user in the last 24 hours (limit: %d)",
                         all.isEmpty()
-                                ? "no failed login"
+                                ? "no failed logins"
                                 : "at most %d failed logins"
                                         .formatted(all.stream()
                                                 .mapToLong(Group::count)
                                                 .max()
                                                 .orElse(0)),
                         limit)
-                : unknown("not all members told their failed logins: %s", silent.getFirst());
+                : unknown("the failed logins could not be read on every member: %s", silent.getFirst());
     }
 
     private static String words(String member, Breach breach) {
         return "%s on %s from %s, after %d failures within an hour"
                 .formatted(
-                        breach.user().equals(FailedLogins.NOBODY) ? "somebody" : Clean.line(breach.user(), 60),
+                        breach.user().equals(FailedLogins.NOBODY)
+                                ? "an unidentified user"
+                                : Clean.line(breach.user(), 60),
                         member,
                         breach.address(),
                         breach.failures());
     }
 
-    /** Over all members, since a guesser goes from one to the next. */
+    /** Counts across all members, because an attacker may move from one to the next. */
     private static List<Group> groups(List<FailedLogins> logs) {
         Map<FaultMessage, Long> counts = new LinkedHashMap<>();
         for (Failure failure :
@@ -161,7 +163,7 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
                             new FaultMessage(
                                     FaultId.of("invalid-token"),
                                     failure.door() == FailedLogins.Door.TOKEN
-                                            ? "with a token that is wrong or has expired"
+                                            ? "with an invalid or expired API token"
                                             : ""))
                     .filter(what -> !what.text().isEmpty())
                     .forEach(what -> counts.merge(what, failure.count(), Long::sum));

@@ -18,10 +18,10 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What the rules allow to guests, for each interface of the node that their frames arrive on. */
+/** Determines what the rules allow guests to reach, for each node interface on which their frames arrive. */
 final class GuestAccess {
 
-    /** How guests get to a service, the most serious first. */
+    /** How guests reach a service, the most serious first. */
     enum Path {
         /** No rule restricts the source address. */
         UNFILTERED,
@@ -33,14 +33,18 @@ final class GuestAccess {
         LINK_LOCAL
     }
 
-    /** @param detail the network or the NAT rule; otherwise empty */
+    /**
+     * A service that guests can reach.
+     *
+     * @param detail the network or the NAT rule; otherwise empty
+     */
     record Opening(Path path, String link, Service service, String detail) {
         FaultId id() {
             return FaultId.of("reachable", path, link, service.host(), service.port(), service.program(), detail);
         }
     }
 
-    /** @param host the other member that runs the service; empty for this node */
+    /** A service on this node or, if {@code host} is not empty, on that member. */
     record Service(String host, int port, String program) {
         String label() {
             if (!host.isEmpty()) {
@@ -55,7 +59,7 @@ final class GuestAccess {
 
     private static final Set<String> PROGRAMS = Set.of("corosync", "glusterd", "pveproxy", "smbd", "sshd");
 
-    /** A share of the internet that is larger than any company's networks together. */
+    /** A share of the internet that is larger than all networks of any single company. */
     private static final double MANY = 1 / 128.0;
 
     private static final Cidr INTERNET = Cidr.parse("0.0.0.0/0").orElseThrow();
@@ -83,7 +87,10 @@ final class GuestAccess {
         return List.copyOf(doubts);
     }
 
-    /** Addresses that a rule allows and that a guest could take, although they are not the guests' network. */
+    /**
+     * Returns the addresses that a rule allows and that a guest could assume, although they are not the guests'
+     * network.
+     */
     List<String> exceptions() {
         return List.copyOf(exceptions);
     }
@@ -124,7 +131,7 @@ final class GuestAccess {
                 .forEach(network -> exceptions.add(network.shortest()));
     }
 
-    /** A guest can take any address that the node routes to this interface. */
+    /** A guest can assume any address that the node routes to this interface. */
     private Optional<Opening> opening(String link, Service service, AddressSet allowed) {
         boolean ipv6 = allowed.isIpv6();
         AddressSet usable = allowed.and(filter.behind(link, ipv6));

@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** A compromised guest cannot connect to SSH, the API, corosync or storage services. */
+/** Checks that a compromised guest cannot connect to SSH, the API, corosync or storage services. */
 @CheckInfo(
         title = "Running guests cannot reach management and storage services",
         problem = "Guests can reach management or storage services",
@@ -45,7 +45,7 @@ import java.util.function.Function;
         })
 public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts> {
 
-    /** How many items a message lists. */
+    /** The maximum number of items that a message lists. */
     static final int NAMED = 5;
 
     record Facts(KernelRules rules, Reading<Membership> membership) {}
@@ -60,11 +60,11 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         return switch (facts.rules().bridges()) {
             case Reading.Unknown<Bridges>(var why) -> unknown("the guests' network devices could not be read: %s", why);
             case Reading.Known<Bridges>(var bridges)
-            when bridges.nics().isEmpty() -> notApplicable("no guest with a network runs here");
+            when bridges.nics().isEmpty() -> notApplicable("no running guest on this node has a network device");
             case Reading.Known<Bridges>(var bridges) ->
                 switch (facts.rules().understood()) {
                     case Reading.Unknown<PacketFilter>(var why) ->
-                        unknown("the kernel's rules could not be read: %s", why);
+                        unknown("the kernel's firewall rules could not be read: %s", why);
                     case Reading.Known<PacketFilter>(var filter) ->
                         switch (facts.membership().then(membership -> MemberAccess.of(filter, membership))) {
                             case Reading.Known<MemberAccess>(var members) -> judge(bridges, members, policy);
@@ -96,12 +96,13 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         }
         List<String> doubts = access.doubts();
         if (doubts.isEmpty() && !untraced.isEmpty()) {
-            // Wherever these guests arrive, the rules may block them on every interface.
+            // The rules may block these guests on every interface, in which case it does not matter where their frames
+            // arrive.
             access = new GuestAccess(members, publicPorts, filter.links());
             doubts = access.openings().isEmpty() && access.doubts().isEmpty() ? List.of() : untraced;
         }
         if (!doubts.isEmpty()) {
-            return unknown("whether guests can reach the node is not known: %s", doubts.getFirst());
+            return unknown("cannot determine whether guests can reach the node: %s", doubts.getFirst());
         }
         if (!filter.unrecognized().isEmpty()) {
             return Verdict.unrecognized(filter.unrecognized());
@@ -109,7 +110,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         return access.exceptions().isEmpty()
                 ? pass("no running guest can reach SSH, the API, corosync or storage services")
                 : pass(
-                        "rules block guests from SSH, the API, corosync and storage services, unless a guest takes an address in %s",
+                        "firewall rules block guests from SSH, the API, corosync and storage services, unless a guest uses an address in %s",
                         Plural.list(access.exceptions(), NAMED));
     }
 
@@ -122,16 +123,19 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         String services = list(worst, opening -> opening.service().label());
         String details = list(worst, opening -> Clean.line(opening.detail(), 200));
         Verdict.Fail fail = switch (path) {
-            case UNFILTERED -> fail("guests on %s can reach %s, and no rule stands between", links, services);
+            case UNFILTERED ->
+                fail("guests on %s can reach these node ports, and no firewall rule blocks them: %s", links, services);
             case NAT ->
                 fail(
-                        "guests on %s can reach other cluster members (%s): NAT gives them the address of this node (by %s)",
+                        "guests on %s can reach other cluster members (%s): NAT gives them this node's address (rule: %s)",
                         links, services, details);
             case SHARED_NETWORK ->
-                fail("guests on %s can reach %s: the firewall allows their network %s", links, services, details)
+                fail(
+                                "guests on %s can reach the node on port %s: the firewall allows their network %s",
+                                links, services, details)
                         .severity(Severity.LOW);
             case LINK_LOCAL ->
-                fail("guests on %s can reach %s through the node's IPv6 link-local address", links, services)
+                fail("guests on %s can reach port %s through the node's IPv6 link-local address", links, services)
                         .severity(Severity.LOW);
         };
         List<String> evidence = new ArrayList<>();
@@ -152,7 +156,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
             }
         });
         return FaultId.addTo(fail, all.stream().map(Opening::id))
-                .expected("a rule or another network between guests and the node")
+                .expected("a firewall rule or a separate network between guests and the node")
                 .actual("%s on %s".formatted(services, links))
                 .evidence(evidence)
                 .advice(advice(bridges, path, worst).toArray(String[]::new));
@@ -174,10 +178,10 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                 advice.add("move the guests to a VLAN or bridge in which the node has no address");
                 if (path == Path.UNFILTERED) {
                     advice.add(
-                            "or enable the firewall and close what it leaves open: see firewall.enabled and firewall.exposure");
+                            "or enable the firewall and close the ports that it leaves open: see firewall.enabled and firewall.exposure");
                 }
                 advice.add(
-                        "%s, list the members and administrators one by one in the IP set 'management', limit rules for the whole network to the hosts that need them, and then set the alias local_network in cluster.fw to one member's address"
+                        "%s, list the members and administrators individually in the IP set 'management', limit network-wide rules to the hosts that need them, and then set the alias local_network in cluster.fw to one member's address"
                                 .formatted(
                                         path == Path.UNFILTERED
                                                 ? "if the guests share the node's network"
@@ -185,21 +189,20 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
             }
             case NAT ->
                 links.forEach(link -> advice.add(
-                        "drop forwarded connections to each member, and repeat this in a post-up line of /etc/network/interfaces: iptables -I FORWARD -i %s -d MEMBER_ADDRESS -m conntrack --ctstate NEW -j DROP"
+                        "drop forwarded connections to each member, and add the same command as a post-up line in /etc/network/interfaces: iptables -I FORWARD -i %s -d MEMBER_ADDRESS -m conntrack --ctstate NEW -j DROP"
                                 .formatted(Shell.word(link))));
             case LINK_LOCAL -> {
                 advice.add(
-                        "enable the firewall and close what it leaves open: see firewall.enabled and firewall.exposure");
-                // sysctl has a slash where an interface's name has a dot.
-                links.forEach(link ->
-                        advice.add("or remove that address, and add the same setting to /etc/sysctl.d: sysctl -w %s"
+                        "enable the firewall and close the ports that it leaves open: see firewall.enabled and firewall.exposure");
+                // sysctl uses a slash for each dot in an interface name.
+                links.forEach(link -> advice.add(
+                        "or remove the link-local address, and add the same setting to /etc/sysctl.d: sysctl -w %s"
                                 .formatted(Shell.word(
                                         "net.ipv6.conf.%s.disable_ipv6=1".formatted(link.replace('.', '/'))))));
             }
         }
         if (openings.stream().anyMatch(opening -> bridges.isVlan(opening.link()))) {
-            advice.add(
-                    "give each network device of a guest a VLAN tag: without one it may use all VLANs of its bridge");
+            advice.add("give each guest network device a VLAN tag: an untagged device can use all VLANs of its bridge");
         }
         return advice;
     }

@@ -7,14 +7,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Switches off what {@code /etc/default/pveproxy} says of cipher suites. The list that Proxmox VE has by itself (pve-http-server,
- * AnyEvent.pm) has forward secrecy alone, and nothing that TLS 1.1 knows.
+ * Comments out the cipher suites in {@code /etc/default/pveproxy}. Proxmox VE's default list (pve-http-server,
+ * AnyEvent.pm) contains only suites with forward secrecy, and none that TLS 1.1 supports.
  */
 record DefaultCiphers() implements Edit {
 
     private static final Pattern CIPHERS = Pattern.compile("\\s*(?:export\\s+)?CIPHERS=.*");
 
-    /** A value that ends on its own line, and nothing behind it. */
+    /** An assignment that ends on its own line and is followed by nothing but a comment. */
     private static final Pattern WHOLE =
             Pattern.compile("\\s*(?:export\\s+)?CIPHERS=(?:\"[^\"\\\\]*\"|'[^']*'|[^\\s\"'\\\\;&|]*)\\s*(?:#.*)?");
 
@@ -24,7 +24,7 @@ record DefaultCiphers() implements Edit {
         if (text.lines()
                 .anyMatch(line ->
                         CIPHERS.matcher(line).matches() && !WHOLE.matcher(line).matches())) {
-            throw new EditException("the line with CIPHERS holds more than one value, or ends on another line");
+            throw new EditException("the CIPHERS line contains more than one value, or continues on another line");
         }
         return text.lines().noneMatch(line -> CIPHERS.matcher(line).matches())
                 ? text
@@ -35,6 +35,6 @@ record DefaultCiphers() implements Edit {
 
     @Override
     public String purpose() {
-        return "switch off the line with CIPHERS, so that Proxmox VE's own list is in force";
+        return "comment out the CIPHERS line to use the Proxmox VE default ciphers";
     }
 }

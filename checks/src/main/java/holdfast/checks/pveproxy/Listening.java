@@ -24,10 +24,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** pveproxy and nobody else holds port 8006, its services run, and it answers a request over TLS. */
+/**
+ * Checks that only pveproxy listens on port 8006, that its services are running, and that it responds to a request over
+ * TLS.
+ */
 @CheckInfo(
-        title = "The API answers on its port",
-        problem = "The API does not answer as it should",
+        title = "The API responds on its port",
+        problem = "The API is down or listens on the wrong address",
         severity = Severity.HIGH,
         tags = {"api"},
         references = {
@@ -39,18 +42,20 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     private static final Set<String> WILDCARDS = Set.of("*", "0.0.0.0", "[::]");
 
     private static final Remedy LISTEN_IP = Remedy.refused(
-            "where the API is to listen is somebody's decision, it takes a restart, and clients and members may rely on it",
+            "the API's listen address is an administrator's decision: changing it requires a restart, and clients and members may depend on it",
             "set or remove LISTEN_IP in /etc/default/pveproxy, or pveproxy.addresses in the policy",
-            "then, which without quorum takes the API away for 93 seconds: systemctl restart pveproxy");
+            "then restart pveproxy (without quorum, the API is down for 93 seconds): systemctl restart pveproxy");
 
     private static final Remedy UNCLEAR = Remedy.refused(
-            "the services run and the API does not answer: what keeps it from that has to be found out, and a restart could make it worse",
+            "the services are running but the API does not respond: the cause must be found first, because a restart could make it worse",
             "journalctl -u pveproxy -n 50",
-            "look at the certificate, pve-ssl.pem where there is no other: openssl x509 -in /etc/pve/local/pveproxy-ssl.pem -noout -subject -enddate",
-            "is /etc/pve there? try: timeout 5 ls /etc/pve");
+            "check the certificate (pve-ssl.pem if there is no custom one): openssl x509 -in /etc/pve/local/pveproxy-ssl.pem -noout -subject -enddate",
+            "check that /etc/pve is available: timeout 5 ls /etc/pve");
 
     /**
-     * @param endpoint what answers on the port
+     * The state of the API.
+     *
+     * @param endpoint what responds on the port
      * @param services the units behind it
      */
     record Facts(ApiEndpoint endpoint, Map<String, ServiceState> services) {}
@@ -75,7 +80,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         for (String name : SERVICES) {
             ServiceState service = facts.services().get(name);
             if (service == null) {
-                return unknown("systemd says nothing of %s", name);
+                return unknown("systemd did not report the state of %s", name);
             }
             if (!service.isActive() || service.isCrashLooping()) {
                 return service(service, port, facts, evidence);
@@ -88,13 +93,13 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                     .actual("no listener")
                     .evidence(evidence)
                     .remedy(Remedy.refused(
-                            "pveproxy runs and listens nowhere on this port: a restart would hide why, and without quorum it takes 93 seconds",
+                            "pveproxy is running but not listening on this port: a restart would hide the cause, and takes 93 seconds without quorum",
                             "journalctl -u pveproxy -n 50",
-                            "is pveproxy.port %d in the policy right?".formatted(port)));
+                            "check that pveproxy.port in the policy (%d) is correct".formatted(port)));
         }
         Optional<String> foreign = endpoint.foreign();
         if (foreign.isPresent()) {
-            return fail("port %d is held by %s, not by pveproxy", port, foreign.get())
+            return fail("port %d is in use by %s instead of pveproxy", port, foreign.get())
                     .comparedOn("other-program", port, foreign.get())
                     .expected("pveproxy on port %d".formatted(port))
                     .actual(foreign.get())
@@ -103,7 +108,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         }
         if (endpoint.listeners().stream()
                 .anyMatch(listener -> listener.processes().isEmpty())) {
-            return unknown("ss does not tell which process holds port %d", port);
+            return unknown("ss did not report which process listens on port %d", port);
         }
         return addresses(endpoint, policy, evidence).orElseGet(() -> answer(endpoint, port, evidence));
     }
@@ -112,9 +117,9 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         String name = service.id().replace(".service", "");
         String holder = facts.endpoint()
                 .foreign()
-                .map(owner -> "; port %d is held by %s".formatted(port, owner))
+                .map(owner -> "; port %d is in use by %s".formatted(port, owner))
                 .orElse("");
-        return fail("%s%s", service.isCrashLooping() ? name + " restarts again and again" : service.words(), holder)
+        return fail("%s%s", service.isCrashLooping() ? name + " keeps restarting" : service.words(), holder)
                 .comparedOn(service.isCrashLooping() ? "crash-loop" : "service-inactive", service.id())
                 .comparedOn("other-program", facts.endpoint().foreign().stream().toList())
                 .expected("pveproxy and pvedaemon active")
@@ -123,7 +128,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 .remedy(ServicesFix.of(facts.services(), holders(facts.endpoint()), port));
     }
 
-    /** The same with their process numbers, for the person who has to look. */
+    /** Returns the other programs on the port, with their process IDs. */
     private static List<String> holders(ApiEndpoint endpoint) {
         return endpoint.listeners().stream()
                 .flatMap(listener -> listener.holders().stream())
@@ -132,7 +137,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 .toList();
     }
 
-    /** Without a list in the policy: every address, or the one that LISTEN_IP names. */
+    /** Checks the listen addresses. Without a list in the policy, it expects all addresses or the one in LISTEN_IP. */
     private static Optional<Verdict> addresses(ApiEndpoint endpoint, Policy policy, List<String> evidence) {
         List<String> bound =
                 endpoint.listeners().stream().map(ApiEndpoint.Listener::address).toList();
@@ -158,7 +163,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
             wanted = "all addresses";
         }
         if (!right) {
-            return Optional.of(fail("pveproxy listens on %s, not on %s", String.join(", ", bound), wanted)
+            return Optional.of(fail("pveproxy listens on %s instead of %s", String.join(", ", bound), wanted)
                     .comparedOn("listen-address", bound)
                     .comparedOn(
                             "required-address",
@@ -172,10 +177,10 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 bound.stream().map(Listening::bare).allMatch(ip -> ip.startsWith("127.") || ip.equals("::1"));
         if (loopback && expected.isEmpty()) {
             return Optional.of(fail(
-                            "pveproxy listens only on %s: nobody can reach the API, other members neither",
+                            "pveproxy listens only on %s, so neither clients nor other members can reach the API",
                             String.join(", ", bound))
                     .comparedOn("loopback-only", bound)
-                    .expected("an address of the network")
+                    .expected("a non-loopback address")
                     .actual(String.join(", ", bound))
                     .evidence(evidence)
                     .remedy(LISTEN_IP));
@@ -183,7 +188,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         return Optional.empty();
     }
 
-    /** One address may be written in several ways, and {@code ::} shows as {@code *}. */
+    /** An address has several notations, and {@code ::} is shown as {@code *}. */
     private static boolean same(String bound, String wanted) {
         String one = bare(bound).equals("*") ? "::" : bare(bound);
         Optional<InetAddress> address = Cidr.address(one);
@@ -198,49 +203,49 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         if (endpoint.status().isPresent()) {
             String status = endpoint.status().get();
             if (status.startsWith("5")) {
-                return fail("the API answers with %s: pmxcfs or pvedaemon does not serve it", status)
+                return fail("the API returns HTTP %s: pmxcfs or pvedaemon is not working", status)
                         .comparedOn("http-status", status.substring(0, Math.min(3, status.length())))
-                        .expected("200: the realms are told without a login")
+                        .expected("HTTP 200 for the list of realms, which requires no login")
                         .actual(status)
                         .evidence(evidence)
                         .remedy(UNCLEAR);
             }
             return status.startsWith("200") || status.startsWith("401")
-                    ? pass("pveproxy answers on port %d over TLS (%s)", port, status)
+                    ? pass("pveproxy responds on port %d over TLS (%s)", port, status)
                     : Verdict.unrecognized(List.of("GET /api2/json/access/domains: " + status));
         }
         boolean restricted = endpoint.settings().stream()
                 .anyMatch(line -> line.contains("DENY_FROM=") || line.matches(".*POLICY=\"?'?deny.*"));
         if (endpoint.connected() && endpoint.chain().isEmpty() && restricted) {
             return unknown(
-                    "pveproxy closes connections from the node itself, as /etc/default/pveproxy may tell it to (%s): the API could not be tried",
+                    "the API could not be tested: pveproxy closes connections from the node itself, possibly because of /etc/default/pveproxy (%s)",
                     endpoint.settings().stream().collect(Collectors.joining("; ")));
         }
         if (!endpoint.connected()) {
             return fail(
-                            "no connection to port %d on %s: %s",
+                            "cannot connect to port %d on %s: %s",
                             port, endpoint.asked().orElse("?"), orSilence(endpoint))
                     .comparedOn("no-connection", port, endpoint.asked().orElse(""))
-                    .expected("an answer over TLS")
+                    .expected("a response over TLS")
                     .actual("no TCP connection")
                     .evidence(evidence)
                     .remedy(UNCLEAR);
         }
         return fail(
                         endpoint.chain().isEmpty()
-                                ? "port %d accepts connections, but TLS does not finish: %s"
-                                : "port %d speaks TLS, but no answer came to a request: %s",
+                                ? "port %d accepts connections, but the TLS handshake does not complete: %s"
+                                : "port %d completes the TLS handshake, but did not respond to an HTTP request: %s",
                         port,
                         orSilence(endpoint))
                 .comparedOn(endpoint.chain().isEmpty() ? "no-handshake" : "no-response", port)
-                .expected("200: the realms are told without a login")
-                .actual(endpoint.chain().isEmpty() ? "no TLS handshake" : "no HTTP answer")
+                .expected("HTTP 200 for the list of realms, which requires no login")
+                .actual(endpoint.chain().isEmpty() ? "no TLS handshake" : "no HTTP response")
                 .evidence(evidence)
                 .remedy(UNCLEAR);
     }
 
     private static String orSilence(ApiEndpoint endpoint) {
-        return endpoint.complaint().isEmpty() ? "nothing came within 9 s" : endpoint.complaint();
+        return endpoint.complaint().isEmpty() ? "no response within 9 s" : endpoint.complaint();
     }
 
     private static List<String> evidence(Facts facts, int port) {
@@ -252,7 +257,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 .forEach(lines::add);
         facts.endpoint()
                 .listeners()
-                .forEach(listener -> lines.add("%s:%d held by %s"
+                .forEach(listener -> lines.add("%s:%d in use by %s"
                         .formatted(listener.address(), port, String.join(", ", listener.processes()))));
         facts.endpoint().status().ifPresent(status -> lines.add("GET /api2/json/access/domains: " + status));
         lines.addAll(facts.endpoint().settings());

@@ -8,10 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The services behind the API are started, and nothing else: what keeps a started one from serving is not guessed. */
+/**
+ * The fix that starts the services behind the API. It does not try to repair a running service that fails to respond.
+ */
 final class ServicesFix {
 
-    /** pveproxy runs "pvecm updatecerts" first, and that waits 80 s for quorum: 93 s were measured. */
+    /** pveproxy first runs "pvecm updatecerts", which waits 80 s for quorum. The measured start time was 93 s. */
     private static final Duration START = Duration.ofMinutes(2);
 
     private static final Duration SETTLE = Duration.ofSeconds(100);
@@ -19,14 +21,16 @@ final class ServicesFix {
     private ServicesFix() {}
 
     /**
-     * @param holders other programs on the API's port
+     * Returns the fix for the stopped services.
+     *
+     * @param holders other programs on the API port
      */
     static Remedy of(Map<String, ServiceState> services, List<String> holders, int port) {
         if (!holders.isEmpty()) {
             return squatted(holders, port);
         }
         List<Change> changes = new ArrayList<>();
-        // pveproxy passes on to pvedaemon what it may not do itself.
+        // pveproxy forwards privileged requests to pvedaemon.
         for (String id : List.of("pvedaemon.service", "pveproxy.service")) {
             ServiceState service = services.get(id);
             if (service == null) {
@@ -35,20 +39,19 @@ final class ServicesFix {
             String name = id.replace(".service", "");
             if (service.load().equals("not-found")) {
                 return Remedy.refused(
-                        "%s does not exist on this node: its package is not installed, or damaged".formatted(id),
+                        "%s does not exist on this node: its package is missing or damaged".formatted(id),
                         "dpkg -V pve-manager",
                         "apt install --reinstall pve-manager");
             }
             if (service.isCrashLooping()) {
                 return Remedy.refused(
-                        "%s ends again and again by itself: starting it once more mends nothing".formatted(name),
+                        "%s keeps crashing, so starting it again would not help".formatted(name),
                         "journalctl -u %s -n 50".formatted(name),
-                        "a value in /etc/default/pveproxy that it does not accept, or /etc/pve missing, are the usual causes");
+                        "check for the usual causes: an invalid value in /etc/default/pveproxy, or /etc/pve not being mounted");
             }
             if (service.unit(id).isChanging()) {
                 return Remedy.refused(
-                        "%s is %s at this moment; without quorum that takes 93 seconds"
-                                .formatted(name, service.active()),
+                        "%s is currently %s, which takes 93 seconds without quorum".formatted(name, service.active()),
                         "scan again in two minutes");
             }
             if (!service.isActive()) {
@@ -57,14 +60,14 @@ final class ServicesFix {
         }
         return Remedy.steps(changes.toArray(Change[]::new))
                 .settlingWithin(SETTLE)
-                .noting("pveproxy waits for quorum when it starts: without, it takes up to 93 seconds");
+                .noting("pveproxy waits for quorum when it starts, which takes up to 93 seconds if there is none");
     }
 
     static Remedy squatted(List<String> holders, int port) {
         return Remedy.refused(
-                "port %d is held by %s, and holdfast never ends a program that it did not start"
+                "port %d is in use by %s, and holdfast never stops a program that it did not start"
                         .formatted(port, String.join(", ", holders)),
-                "find out what it is and who needs it: ss -ltnp 'sport = :%d'".formatted(port),
-                "give it another port or stop it, then: systemctl restart pveproxy");
+                "identify the program and check whether it is needed: ss -ltnp 'sport = :%d'".formatted(port),
+                "stop the program or move it to another port, then run: systemctl restart pveproxy");
     }
 }

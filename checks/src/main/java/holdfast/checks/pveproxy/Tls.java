@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The API's port refuses what is older than TLS 1.2, and suites without forward secrecy. */
+/** Checks that the API port rejects protocols older than TLS 1.2, and cipher suites without forward secrecy. */
 @CheckInfo(
-        title = "The API speaks TLS 1.2 or newer, with forward secrecy",
-        problem = "The API accepts outdated encryption",
+        title = "The API requires TLS 1.2 or newer, with forward secrecy",
+        problem = "The API accepts outdated TLS versions or cipher suites",
         severity = Severity.MEDIUM,
         tags = {"tls", "api"},
         references = {
@@ -38,11 +38,11 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
 
     private static final String FILE = "/etc/default/pveproxy";
 
-    /** A value that it refuses takes the API down at the next reload, and the reload ends with 0. */
+    /** An invalid value takes the API down at the next reload, although the reload exits with 0. */
     static final Change.Validate ACCEPTED = new Change.Validate(
                     "{ [ ! -e %1$s ] || bash -n %1$s; } && ".formatted(FILE)
-                            + "perl -MPVE::APIServer::Utils -e 'my $set = PVE::APIServer::Utils::read_proxy_config(\"pveproxy\"); die \"TLS 1.2 and TLS 1.3 are both switched off\\n\" if $set->{DISABLE_TLS_1_2} && $set->{DISABLE_TLS_1_3}'",
-                    FILE + " as Proxmox VE reads it")
+                            + "perl -MPVE::APIServer::Utils -e 'my $set = PVE::APIServer::Utils::read_proxy_config(\"pveproxy\"); die \"TLS 1.2 and TLS 1.3 are both disabled\\n\" if $set->{DISABLE_TLS_1_2} && $set->{DISABLE_TLS_1_3}'",
+                    FILE + " with the Proxmox VE parser")
             .byHand("perl -MPVE::APIServer::Utils -e 'PVE::APIServer::Utils::read_proxy_config(\"pveproxy\")'");
 
     @Override
@@ -72,11 +72,13 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
                     .remedy(remedy(facts, port));
         }
         if (endpoint.chain().isEmpty()) {
-            return unknown("port %d finishes no handshake: see pveproxy.listening", port);
+            return unknown("port %d does not complete a TLS handshake: see pveproxy.listening", port);
         }
         return unread.isEmpty()
-                ? pass("port %d refuses TLS 1.1 and older, and suites without forward secrecy", port)
-                : unknown("whether port %d accepts outdated encryption cannot be told: %s", port, unread.get(0));
+                ? pass("port %d rejects TLS 1.1 and older, and cipher suites without forward secrecy", port)
+                : unknown(
+                        "cannot determine whether port %d accepts outdated TLS versions or cipher suites: %s",
+                        port, unread.get(0));
     }
 
     private static void sort(
@@ -92,20 +94,20 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         Optional<String> foreign = endpoint.foreign();
         if (foreign.isPresent()) {
             return Remedy.refused(
-                    "port %d is held by %s, and not by pveproxy".formatted(port, foreign.get()),
-                    "have it accept TLS 1.2 and newer alone, with suites whose names begin with ECDHE");
+                    "port %d is in use by %s instead of pveproxy".formatted(port, foreign.get()),
+                    "configure that program to accept only TLS 1.2 and newer, with ECDHE cipher suites");
         }
-        // A reload reads the certificate anew as well, and one that is of no use ends the API.
+        // A reload also reads the certificate again, and an unusable one takes the API down.
         if (!(facts.files().then(Certificates::served) instanceof Reading.Known<Certificate>(var disk)
                 && endpoint.chain().stream()
                         .limit(1)
                         .anyMatch(served -> served.fingerprint().equals(disk.fingerprint())))) {
             return Remedy.refused(
-                    "what is served is not the certificate that a reload would read, and that comes first",
+                    "a reload would load a different certificate from the one being served, which must be fixed first",
                     "see certificate.served");
         }
         List<Change> changes = new ArrayList<>();
-        // Without such a line pveproxy has not read the file since it was there.
+        // Without such a line, pveproxy has not been reloaded since the line was removed.
         if (!ciphers(endpoint).isEmpty()) {
             changes.add(new Change.EditFile(FILE, new DefaultCiphers(), false));
         }
@@ -114,7 +116,7 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         return Remedy.steps(changes.toArray(Change[]::new))
                 .settlingWithin(ApiEndpoint.SETTLE)
                 .guarded()
-                .noting("clients from before 2014 may not get in any more");
+                .noting("clients from before 2014 may no longer be able to connect");
     }
 
     private static List<String> ciphers(ApiEndpoint endpoint) {

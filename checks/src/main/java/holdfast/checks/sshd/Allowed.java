@@ -6,18 +6,19 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** AllowUsers, DenyUsers and their groups, as sshd_config(5) orders them. */
+/** Evaluates AllowUsers, DenyUsers, AllowGroups and DenyGroups in the order of sshd_config(5). */
 final class Allowed {
 
     private Allowed() {}
 
     /**
-     * Whether somebody is let in from an address.
+     * Whether a user may log in from an address.
      *
-     * @param settings what sshd says of him, keywords in lower case
+     * @param settings sshd's effective settings for that user, with keywords in lower case
      */
     static boolean in(Map<String, String> settings, String user, String address, List<String> groups) {
-        // A name stands for any address where sshd looks names up: rather too open than too safe.
+        // If sshd resolves names, assume that a host name pattern matches any address, so that open access is not
+        // missed.
         boolean names = settings.getOrDefault("usedns", "no").equals("yes");
         return !user(settings.get("denyusers"), user, address, false)
                 && (settings.get("allowusers") == null || user(settings.get("allowusers"), user, address, names))
@@ -44,7 +45,11 @@ final class Allowed {
                 .anyMatch(pattern -> groups.stream().anyMatch(group -> Glob.matches(pattern, group)));
     }
 
-    /** @param names all that they will be tried against */
+    /**
+     * Splits a list of patterns.
+     *
+     * @param names all names that the patterns will be matched against
+     */
     private static Stream<String> words(@Nullable String patterns, String names) {
         if (patterns == null) {
             return Stream.empty();

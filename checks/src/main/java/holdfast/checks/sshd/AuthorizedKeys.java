@@ -37,7 +37,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Root, and every account that can become root, accepts only approved and strong keys. */
+/** Checks that root, and every account that can become root, accepts only approved and strong keys. */
 @CheckInfo(
         title = "Accounts with root access accept only approved, strong SSH keys",
         problem = "Unapproved or weak SSH key with root access",
@@ -53,13 +53,14 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
 
     record Facts(Sshd sshd, Accounts accounts, Reading<Membership> membership) {}
 
-    /** What Proxmox VE calls the key of a member's root. */
+    /** The comment that Proxmox VE gives to the key of a member's root. */
     private static final Pattern MEMBER = Pattern.compile("root@([A-Za-z0-9-]{1,63})(?:\\..*)?");
 
     /**
-     * A key that should not be there.
+     * A key that fails the check.
      *
-     * @param isSuperfluous whether it can go without asking anybody
+     * @param kind the fingerprint key of its fault
+     * @param isSuperfluous whether the fix may remove it without a manual decision
      */
     private record Stranger(
             String kind,
@@ -74,7 +75,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         }
 
         String words() {
-            return "%s, %s, %s"
+            return "SSH key %s, %s, %s"
                     .formatted(
                             AuthorizedKeys.words(key),
                             user.equals(LoginKeys.AUTHORITIES) ? "a trusted certificate authority" : "for " + user,
@@ -117,7 +118,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
     public Verdict judgeWritten(Facts facts, Policy policy) {
         LoginKeys keys = facts.sshd().keys();
         if (!(facts.membership() instanceof Reading.Known<Membership>(var membership))) {
-            return unknown("who the cluster's members are is not known, and some keys are theirs");
+            return unknown("the cluster members are unknown, so their keys cannot be identified");
         }
         Optional<String> own = keys.of(LoginKeys.OWN).stream()
                 .flatMap(file -> file.keys().stream())
@@ -159,8 +160,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                             fail("%s%s", all.getFirst().words(), Plural.moreClauses(all.size(), 1)),
                             all.stream().map(Stranger::id))
                     .severity(all.getFirst().severity())
-                    .expected("members' keys, and strong ones that sshd.authorized_keys lists")
-                    .actual(all.size() == 1 ? "another key" : "%d other keys".formatted(all.size()))
+                    .expected("only members' keys, and strong keys listed in sshd.authorized_keys")
+                    .actual(all.size() == 1 ? "1 other key" : "%d other keys".formatted(all.size()))
                     .evidence(all.stream().map(Stranger::words).toList())
                     .remedy(remedy(facts.sshd(), membership, all, listed));
         }
@@ -179,10 +180,10 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                                 ? "none"
                                 : String.join(", ", known.stream().limit(SHOWN).toList()),
                         Plural.more(known.size(), SHOWN))
-                : unknown("not known: %s", String.join("; ", unread));
+                : unknown("could not be determined: %s", String.join("; ", unread));
     }
 
-    /** Root, the certificate authorities, and the accounts that can become root. */
+    /** Returns root, the certificate authorities, and the accounts that can become root. */
     private static List<String> users(Accounts accounts) {
         return Stream.concat(
                         Stream.of("root", LoginKeys.AUTHORITIES),
@@ -192,8 +193,10 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
     }
 
     /**
-     * @param own the key by which this node's root goes to the other members
-     * @param listed fingerprints that the policy names
+     * Returns the keys in a file that fail the check.
+     *
+     * @param own the key that this node's root uses to log in to other members
+     * @param listed the fingerprints that the policy lists
      */
     private static List<Stranger> strangers(
             String user,
@@ -204,7 +207,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
             LoginUsed login) {
         Set<String> members = new HashSet<>(membership.memberNames());
         members.add(membership.nodeName());
-        // Proxmox VE makes one RSA key for each member, and puts it here.
+        // Proxmox VE creates one RSA key for each member, and adds it to this file.
         Map<String, Long> claims = file.keys().stream()
                 .filter(key -> file.isShared() && key.type().equals("RSA"))
                 .flatMap(key -> member(key).filter(members::contains).stream())
@@ -221,7 +224,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 continue;
             }
             boolean maySpeak = !isListed && !isMine;
-            // Its folder is left of a node that was a member; a name alone may be anybody's.
+            // A former member leaves its directory behind. The name in the comment alone is not evidence.
             if (maySpeak
                     && key.marks().contains("member")
                     && member.filter(host -> !members.contains(host)).isPresent()) {
@@ -230,7 +233,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         user,
                         file,
                         key,
-                        "is that of a node which is no member any more",
+                        "belongs to a node that is no longer a cluster member",
                         Severity.HIGH,
                         !listed.isEmpty()));
             } else if (claimed > 1 && maySpeak && !member.equals(Optional.of(membership.nodeName()))) {
@@ -239,7 +242,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         user,
                         file,
                         key,
-                        "is one of %d that say they are this member's".formatted(claimed),
+                        "is one of %d keys that claim to belong to the same member".formatted(claimed),
                         Severity.MEDIUM,
                         false));
             } else if (key.weakness().isPresent()) {
@@ -258,8 +261,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         file,
                         key,
                         listed.isEmpty()
-                                ? "is not listed: sshd.authorized_keys of the policy is empty"
-                                : "is not in sshd.authorized_keys",
+                                ? "is not approved: sshd.authorized_keys in the policy is empty"
+                                : "is not listed in sshd.authorized_keys",
                         listed.isEmpty() ? Severity.LOW : Severity.HIGH,
                         !listed.isEmpty()));
             }
@@ -271,8 +274,6 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         Matcher name = MEMBER.matcher(key.comment());
         return name.matches() ? Optional.of(name.group(1)) : Optional.empty();
     }
-
-    // ------------------------------------------------------------------ the fix
 
     /** The key of a removed member is never offered for approval. */
     private static Remedy remedy(Sshd sshd, Membership membership, List<Stranger> strangers, List<String> listed) {
@@ -287,7 +288,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         if (steps.isEmpty()) {
             return removal(sshd, membership, others, listed);
         }
-        return Remedy.refused("the fix removes no key while sshd.authorized_keys is empty")
+        return Remedy.refused("the fix removes no keys while sshd.authorized_keys is empty")
                 .advising(Stream.concat(
                                 steps.stream(),
                                 others.isEmpty()
@@ -316,16 +317,16 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                             .anyMatch(stranger ->
                                     !stranger.isSuperfluous() && stranger.kind().equals(WEAK))
                     ? refused(
-                            "somebody may need a weak key until he has a better one",
-                            "let its owner make a new one: ssh-keygen -t ed25519",
-                            "put that one in its place, and into sshd.authorized_keys of the policy")
+                            "a weak key may still be needed until it has been replaced",
+                            "have the key's owner generate a new key: ssh-keygen -t ed25519",
+                            "replace the weak key with the new one, and add the new one to sshd.authorized_keys in the policy")
                     : refused(
-                            "nobody but you can tell whose keys these are",
-                            "list in the policy those that are right: sshd: { authorized_keys: [%s] }"
+                            "holdfast cannot determine which of these keys are legitimate",
+                            "list the legitimate keys in the policy: sshd: { authorized_keys: [%s] }"
                                     .formatted(Stream.concat(listed.stream(), kept.stream())
                                             .map("'%s'"::formatted)
                                             .collect(Collectors.joining(", "))),
-                            "then remove the others from "
+                            "then remove the other keys from "
                                     + Clean.line(
                                             String.join(
                                                     ", ",
@@ -350,13 +351,13 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                     && sshd.login().user().equals(user)
                     && sshd.login().key().isEmpty()) {
                 return refused(
-                        "this run may have come in by one of these keys",
-                        "log in as another user, and let holdfast fix it: -u USER -b");
+                        "holdfast may have logged in with one of these keys",
+                        "run the fix as a different user: -u USER -b");
             }
             if (user.equals(LoginKeys.AUTHORITIES)) {
                 return refused(
-                        "certificates of an authority may be how people get in",
-                        "list the authority in sshd.authorized_keys, or take it out of %s".formatted(file.path()));
+                        "users may depend on certificates from this authority to log in",
+                        "list the authority in sshd.authorized_keys, or remove it from %s".formatted(file.path()));
             }
             if (sshd.keys().of(user).stream()
                     .filter(other -> other.state() == State.READ)
@@ -365,8 +366,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                             && !out.contains(key.fingerprint())
                             && !(file.isShared() && isOfNode(key, membership)))) {
                 return refused(
-                        "no key of a person would be left for %s".formatted(user),
-                        "add one that you trust first: ssh-copy-id %s@NODE".formatted(user));
+                        "no administrator key would remain for %s".formatted(user),
+                        "add a trusted key first: ssh-copy-id %s@NODE".formatted(user));
             }
             changes.add(new Change.EditFile(
                             file.path(),
@@ -376,7 +377,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                                             .map(stranger -> stranger.key().line())
                                             .collect(Collectors.toSet())),
                             true)
-                    .byHand("take out of %s: %s".formatted(file.path(), String.join(", ", out))));
+                    .byHand("remove from %s: %s".formatted(file.path(), String.join(", ", out))));
         }
         Remedy.Steps steps =
                 Remedy.steps(changes.toArray(Change[]::new)).guarded().needing(Remedy.Need.BREAK_GLASS);

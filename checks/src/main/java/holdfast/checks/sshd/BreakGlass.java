@@ -29,7 +29,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The break-glass users can log in by key and become root, and at least one of them does not depend on /etc/pve. */
+/**
+ * Checks that the break-glass users can log in with a key and become root, and that at least one of them does not
+ * depend on /etc/pve.
+ */
 @CheckInfo(
         title = "The break-glass users can log in and become root",
         problem = "A break-glass user cannot log in or become root",
@@ -51,7 +54,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                     .toList();
         }
 
-        /** A user's login from each address that administrators use. */
+        /** Returns a user's login from each address that administrators use. */
         List<EmergencyLogin> logins(Account account) {
             return sshd.keys().logins().stream()
                     .filter(caller -> caller.user().equals(account.name()))
@@ -59,7 +62,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                     .toList();
         }
 
-        /** Whether this run itself logged in by key as that user, and became root. */
+        /** Whether this run itself logged in with a key as that user, and became root. */
         boolean isThisRun(String user) {
             return sshd.login().byKey()
                     && sshd.login().offered().isPresent()
@@ -76,13 +79,17 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         }
     }
 
-    /** @param results of real logins, by user */
+    /**
+     * The configuration and the test logins.
+     *
+     * @param results the results of real logins, by user
+     */
     record Facts(Configuration configuration, Map<String, Result> results) {}
 
     /**
      * What is known about one user.
      *
-     * @param holdsAnyway whether the faults hold whatever configuration the running sshd has read
+     * @param holdsAnyway whether the faults apply regardless of the configuration that the running sshd has loaded
      */
     private record Assessment(
             String user,
@@ -123,7 +130,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
     public Verdict judgeWritten(Facts facts, Policy policy) {
         List<String> users = policy.sshd().breakGlass();
         if (users.isEmpty()) {
-            return notApplicable("the policy names nobody in sshd.break_glass");
+            return notApplicable("the policy lists no users in sshd.break_glass");
         }
         List<Assessment> all =
                 users.stream().map(user -> assess(user, facts, policy)).toList();
@@ -137,25 +144,25 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                 .toList();
         if (failed.size() == users.size()) {
             return FaultId.addTo(
-                            fail("nobody is left who could get in in an emergency: %s", String.join("; ", evidence)),
+                            fail("no break-glass user can log in and become root: %s", String.join("; ", evidence)),
                             ids(failed))
                     .severity(Severity.CRITICAL)
                     .expected("at least one of %s".formatted(String.join(", ", users)))
-                    .actual("nobody")
+                    .actual("none")
                     .evidence(evidence)
-                    .advice("restore the login of one of them while you still have access");
+                    .advice("restore the login of at least one break-glass user while you still have access");
         }
         if (!failed.isEmpty()) {
             return FaultId.addTo(fail("%s", String.join("; ", evidence)), ids(failed))
                     .comparedOn("user", users)
                     .expected("all of %s".formatted(String.join(", ", users)))
-                    .actual("without " + names(failed.stream()))
+                    .actual("not working: " + names(failed.stream()))
                     .evidence(evidence)
                     .advice("repair the account, or remove it from sshd.break_glass");
         }
         List<String> doubts = all.stream()
                 .filter(one -> !one.doubts().isEmpty())
-                .map(one -> "whether %s can log in and become root is not known: %s"
+                .map(one -> "cannot determine whether %s can log in and become root: %s"
                         .formatted(one.user(), String.join("; ", one.doubts())))
                 .toList();
         if (!doubts.isEmpty()) {
@@ -166,19 +173,19 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                     .anyMatch(user ->
                             !facts.configuration().sshd().keys().commands(user).isEmpty())) {
                 return unknown(
-                        "whether AuthorizedKeysCommand returns a key that works while /etc/pve hangs is not known");
+                        "cannot determine whether AuthorizedKeysCommand returns a working key while /etc/pve hangs");
             }
-            return fail("while /etc/pve hangs nobody gets in: the keys of all break-glass users are stored there")
+            return fail("no break-glass user can log in while /etc/pve hangs, because all their keys are stored there")
                     .comparedOn("keys-only-in-pmxcfs", users)
                     .expected("keys that are stored on the node itself")
-                    .actual("keys below /etc/pve only")
+                    .actual("keys under /etc/pve only")
                     .advice(
-                            "add a key to a local file that AuthorizedKeysFile names, by default /root/.ssh/authorized_keys2",
-                            "or name another user in sshd.break_glass");
+                            "add a key to a local file listed in AuthorizedKeysFile, by default /root/.ssh/authorized_keys2",
+                            "or add another user to sshd.break_glass");
         }
         String unverified = names(all.stream().filter(one -> !one.isVerified()));
         return pass(
-                "%s can log in by key and become root%s",
+                "%s can log in with a key and become root%s",
                 String.join(", ", users),
                 unverified.isEmpty()
                         ? ", verified by a login"
@@ -192,11 +199,11 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
     private static Assessment assess(String user, Facts facts, Policy policy) {
         Configuration configuration = facts.configuration();
         if (!(configuration.accounts().named(user) instanceof Reading.Known<Optional<Account>>(var account))) {
-            return Assessment.doubtful(user, "the lookup of the account timed out");
+            return Assessment.doubtful(user, "the account lookup timed out");
         }
         if (account.isEmpty()) {
             return Assessment.failed(
-                    user, List.of(new FaultMessage(FaultId.of("no-account"), "there is no such user")), true);
+                    user, List.of(new FaultMessage(FaultId.of("no-account"), "the user does not exist")), true);
         }
         Optional<Result> result = configuration.isThisRun(user)
                 ? Optional.of(new Result(Outcome.ROOT, ""))
@@ -204,7 +211,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         List<EmergencyLogin> logins = configuration.logins(account.get());
         boolean hasAdminNetworks =
                 logins.stream().anyMatch(login -> login.caller().kind() == Sshd.Kind.ADMIN);
-        // pam_access decides by address, so a login from outside the admin networks says nothing about them.
+        // pam_access decides by address, so a login from outside the admin networks does not verify access from them.
         boolean isOtherAddress = hasAdminNetworks
                 && logins.stream()
                         .anyMatch(login -> login.caller().kind() == Sshd.Kind.CLIENT
@@ -234,7 +241,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                 .map(login -> assess(login, applicable))
                 .min(Comparator.comparingInt((Assessment one) -> one.faults().size())
                         .thenComparingInt(one -> one.doubts().size()))
-                .orElseGet(() -> Assessment.doubtful(user, "sshd was not asked about it"));
+                .orElseGet(() -> Assessment.doubtful(user, "sshd's settings for this user were not queried"));
     }
 
     private static Assessment assess(EmergencyLogin login, Optional<Result> result) {
@@ -253,14 +260,14 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
             doubts.addAll(login.loginDoubts());
         }
         if (login.mayHaveUsedSharedKeyOnly()) {
-            doubts.add("RevokedKeys may list its keys");
+            doubts.add("RevokedKeys may list the user's keys");
         }
         if (outcome != Outcome.ROOT) {
             doubts.addAll(login.sudoDoubts());
         }
         if (outcome == Outcome.INCOMPLETE && (result.isPresent() || !doubts.isEmpty())) {
             doubts.add(result.map(incomplete -> "the test login did not complete: " + incomplete.detail())
-                    .orElse("no test login was possible from this machine with its keys"));
+                    .orElse("no test login was possible with the keys on this machine"));
         }
         return new Assessment(
                 user,

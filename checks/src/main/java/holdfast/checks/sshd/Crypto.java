@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What sshd offers in a key exchange is strong, whatever a client would settle for. */
+/** Checks that sshd offers only strong algorithms in a key exchange, regardless of what a client would accept. */
 @CheckInfo(
         title = "SSH offers only strong algorithms and host keys",
         problem = "SSH offers weak algorithms or a weak host key",
@@ -62,7 +62,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
     public Verdict judgeFixed(Sshd facts, Policy policy) {
         Optional<OfferedAlgorithms> offered = facts.login().offered();
         if (offered.isEmpty()) {
-            // This machine: nobody exchanged keys.
+            // A local run has no key exchange to evaluate.
             return facts.inForce(judgeWritten(facts, policy));
         }
         Map<String, List<String>> lists = new LinkedHashMap<>();
@@ -71,7 +71,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
         lists.put("Ciphers", offered.get().ciphers());
         lists.put("MACs", offered.get().macs());
         if (lists.values().stream().anyMatch(List::isEmpty)) {
-            return unknown("the node's server did not tell all that it offers");
+            return unknown("the SSH server did not report all of its algorithms");
         }
         Map<String, List<String>> weak = weak(lists, offered.get().software());
         boolean isStrict = offered.get().keyExchanges().contains("kex-strict-s-v00@openssh.com");
@@ -87,7 +87,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
         for (String keyword : StrongAlgorithms.KEYWORDS) {
             List<String> names = names(facts, keyword);
             if (names.isEmpty()) {
-                return unknown("sshd -T says nothing of %s", keyword);
+                return unknown("sshd -T did not report %s", keyword);
             }
             lists.put(keyword, names);
         }
@@ -120,7 +120,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
     private static Verdict verdict(Sshd facts, Map<String, List<String>> weak, String software) {
         List<String> all = weak.values().stream().flatMap(List::stream).toList();
         if (all.isEmpty()) {
-            return pass("key exchanges, host keys, ciphers and MACs are strong");
+            return pass("the SSH key exchange algorithms, host keys, ciphers and MACs are strong");
         }
         List<String> broken = all.stream().filter(StrongAlgorithms::isBroken).toList();
         List<String> shown = broken.isEmpty() ? all : broken;
@@ -135,7 +135,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
                                 .map(entry -> FaultId.of("weak-algorithms", entry.getKey(), entry.getValue())))
                 .severity(broken.isEmpty() ? Severity.LOW : Severity.MEDIUM)
                 .expected("strong algorithms only")
-                .actual("%d weak".formatted(all.size()))
+                .actual("weak algorithms: %d".formatted(all.size()))
                 .evidence(weak.entrySet().stream()
                         .map(entry -> "%s: %s".formatted(entry.getKey(), String.join(", ", entry.getValue())))
                         .toList())
@@ -158,19 +158,19 @@ public final class Crypto implements Check.OfNode<Sshd> {
             }
             if (out.isEmpty()) {
                 return Remedy.refused(
-                        "sshd's files do not allow this any more, and the daemon has not read them",
+                        "the sshd configuration no longer allows these algorithms, but sshd has not been reloaded",
                         "systemctl reload ssh");
             }
             List<String> left = now.stream().filter(name -> !out.contains(name)).toList();
             if (left.isEmpty()) {
                 return Remedy.refused(
-                        "no strong algorithm of %s would be left".formatted(keyword),
-                        "allow some in sshd's files: see man sshd_config");
+                        "no strong algorithm would remain in %s".formatted(keyword),
+                        "enable at least one strong algorithm in the sshd configuration: see man sshd_config");
             }
             boolean isSet = facts.written().lines().stream()
                     .anyMatch(line -> line.keyword().equalsIgnoreCase(keyword)
                             && !line.file().equals(DROP_IN));
-            // Where somebody has made a list, taking names out of sshd's own would let others in again.
+            // If a custom list exists, subtracting names from sshd's default list would enable other algorithms again.
             settings.add(new AlgorithmSetting(keyword, isSet ? left : out, !isSet));
             causes.add(new Placement.Cause(keyword.toLowerCase(Locale.ROOT), anybody));
         }
@@ -183,6 +183,6 @@ public final class Crypto implements Check.OfNode<Sshd> {
                                                 .map(Placement.Cause::keyword)
                                                 .toList())
                                 .noting(
-                                        "clients from before 2014, and some backup and monitoring programs, may know nothing better"));
+                                        "clients from before 2014, and some backup and monitoring programs, may not support the remaining algorithms"));
     }
 }

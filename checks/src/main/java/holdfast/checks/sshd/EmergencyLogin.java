@@ -17,12 +17,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a node's configuration says about one break-glass user's login from one address. */
+/** Evaluates a node's configuration for one break-glass user's login from one address. */
 record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accounts accounts) {
 
     private static final String SHELLS = ".*/((ba|da|z|k|mk|c|tc|fi|a)?sh)";
 
-    /** What keeps the account from a shell or from root, whatever sshd's settings are. */
+    /** Returns what prevents the account from getting a shell or becoming root, regardless of sshd's settings. */
     List<FaultMessage> accountFaults() {
         List<FaultMessage> faults = new ArrayList<>();
         if (account.isExpired()) {
@@ -30,16 +30,15 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         }
         if (account.hasExpiredPassword()) {
             faults.add(new FaultMessage(
-                    FaultId.of("password-expired"),
-                    "its password has expired, and has to be changed before anything else"));
+                    FaultId.of("password-expired"), "the password has expired and must be changed at login"));
         }
         if (!account.hasShell()) {
-            faults.add(new FaultMessage(FaultId.of("no-shell"), "the account has no shell that can be started"));
+            faults.add(new FaultMessage(FaultId.of("no-shell"), "the account has no usable login shell"));
         }
         if (!account.isRoot() && !accounts.nologin().isEmpty()) {
             faults.add(new FaultMessage(
                     FaultId.of("nologin", accounts.nologin()),
-                    "%s blocks all logins but root's"
+                    "%s blocks all logins except root's"
                             .formatted(accounts.nologin().getFirst())));
         }
         if (usableKeys().findAny().isEmpty() && authorities().findAny().isEmpty() && !asksCommand()) {
@@ -47,86 +46,86 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         }
         if (!account.isRoot() && accounts.sudo().isKnown(account)) {
             if (sudo().isEmpty()) {
-                faults.add(new FaultMessage(FaultId.of("no-sudo"), "it cannot become root with sudo"));
+                faults.add(new FaultMessage(FaultId.of("no-sudo"), "the user cannot become root with sudo"));
             }
             sudo().flatMap(Rule::passwordOf)
                     .filter(this::isLocked)
                     .ifPresent(owner -> faults.add(new FaultMessage(
                             FaultId.of("sudo-password-locked", owner),
                             owner.equals(account.name())
-                                    ? "sudo asks for its password, and it has none"
-                                    : "sudo asks for the password of %s, which has none".formatted(owner))));
+                                    ? "sudo requires the user's password, but none is set"
+                                    : "sudo requires the password of %s, but none is set".formatted(owner))));
         }
         return faults;
     }
 
-    /** The setting of sshd that keeps it from a shell. */
+    /** Returns the sshd setting that prevents the account from getting a shell. */
     Optional<FaultMessage> sshdFault() {
         String rootLogin = caller.setting("permitrootlogin");
         String methods = caller.setting("authenticationmethods");
         String from = " from " + caller.from();
         if (!caller.setting("pubkeyauthentication").equals("yes")) {
-            return Optional.of(
-                    new FaultMessage(FaultId.of("pubkey-disabled", caller.origin()), "sshd takes no keys" + from));
+            return Optional.of(new FaultMessage(
+                    FaultId.of("pubkey-disabled", caller.origin()), "sshd does not accept public keys" + from));
         }
         if (!Allowed.in(caller.settings(), account.name(), caller.address(), account.groups())) {
             return Optional.of(new FaultMessage(
                     FaultId.of("not-allowed", caller.origin()),
-                    "AllowUsers, DenyUsers or their groups keep it out" + from));
+                    "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks the login" + from));
         }
         if (account.isRoot() && (rootLogin.equals("no") || rootLogin.equals("forced-commands-only"))) {
             return Optional.of(new FaultMessage(
                     FaultId.of("permit-root-login", rootLogin, caller.origin()),
-                    "PermitRootLogin %s keeps it out%s".formatted(rootLogin, from)));
+                    "PermitRootLogin %s blocks the login%s".formatted(rootLogin, from)));
         }
         if (Stream.of(methods.split(" ")).noneMatch(this::canAuthenticate)) {
             return Optional.of(new FaultMessage(
                     FaultId.of("authentication-methods", methods),
-                    "AuthenticationMethods %s asks for more than its key".formatted(methods)));
+                    "AuthenticationMethods %s requires more than the user's key".formatted(methods)));
         }
         if (!usesPam() && account.password() == Password.LOCKED) {
             return Optional.of(
                     new FaultMessage(
                             FaultId.of("locked-without-pam"),
-                            "with UsePAM no, sshd refuses an account whose password is locked; usermod -p '*' unlocks it without setting one"));
+                            "with UsePAM no, sshd rejects an account whose password is locked; usermod -p '*' unlocks it without setting a password"));
         }
         if (optional("refuseconnection").equals("yes")
                 || caller.setting("maxsessions").equals("0")) {
             return Optional.of(new FaultMessage(
                     FaultId.of("connection-refused", caller.origin()),
-                    "RefuseConnection or MaxSessions 0 keeps it out" + from));
+                    "RefuseConnection or MaxSessions 0 blocks the login" + from));
         }
         if (!caller.setting("chrootdirectory").matches("none|/")) {
             return Optional.of(new FaultMessage(
                     FaultId.of("chroot", caller.setting("chrootdirectory"), caller.origin()),
-                    "ChrootDirectory %s confines it%s".formatted(caller.setting("chrootdirectory"), from)));
+                    "ChrootDirectory %s confines logins%s".formatted(caller.setting("chrootdirectory"), from)));
         }
         return Optional.of(caller.setting("forcecommand"))
                 .filter(command -> !command.equals("none"))
                 .map(command -> new FaultMessage(
                         FaultId.of("force-command", command, caller.origin()),
-                        "ForceCommand %s replaces its shell%s".formatted(command, from)));
+                        "ForceCommand %s replaces the shell for logins%s".formatted(command, from)));
     }
 
-    /** What may refuse the login, and only a real login can show. */
+    /** Returns what might reject the login, which only a real login can show. */
     List<String> loginDoubts() {
         List<String> doubts = new ArrayList<>();
         accounts.pam().stream()
                 .filter(module -> usesPam() && module.service().equals("sshd") && !module.checksPassword())
-                .forEach(module -> doubts.add("%s may refuse the login".formatted(module.name())));
+                .forEach(module -> doubts.add("%s may reject the login".formatted(module.name())));
         if (!account.shell().matches(SHELLS)) {
             doubts.add("%s is not a known shell".formatted(account.shell()));
         }
         if (!caller.setting("revokedkeys").equals("none")) {
-            doubts.add("RevokedKeys may list its keys");
+            doubts.add("RevokedKeys may list the user's keys");
         }
         if (usableKeys().findAny().isEmpty() && authorities().findAny().isEmpty()) {
-            doubts.add("its keys or principals come from a command");
+            doubts.add("the user's keys or principals come from a command");
         }
         if (!needsOnlyKey()) {
             accounts.pam().stream()
                     .filter(module -> usesPam() && module.service().equals("sshd") && module.checksPassword())
-                    .forEach(module -> doubts.add("%s may refuse its password".formatted(module.name())));
+                    .forEach(module -> doubts.add("%s may reject the user's password".formatted(module.name())));
         }
         return doubts;
     }
@@ -144,23 +143,23 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
                 && files(account.name()).anyMatch(KeyFile::isShared);
     }
 
-    /** The same for sudo. */
+    /** Returns what might reject sudo, which only a real login can show. */
     List<String> sudoDoubts() {
         if (account.isRoot()) {
             return List.of();
         }
         if (!accounts.sudo().isKnown(account)) {
-            return List.of("its sudo rules could not be listed");
+            return List.of("the user's sudo rules could not be listed");
         }
         return accounts.pam().stream()
                 .filter(module -> module.service().equals("sudo"))
                 .filter(module -> !module.checksPassword()
                         || sudo().flatMap(Rule::passwordOf).isPresent())
-                .map(module -> "%s may refuse sudo".formatted(module.name()))
+                .map(module -> "%s may deny sudo".formatted(module.name()))
                 .toList();
     }
 
-    /** Whether it works while /etc/pve hangs. */
+    /** Whether the login works while /etc/pve hangs. */
     boolean isIndependentOfCluster() {
         return (asksCommand() && usableKeys().findAny().isEmpty())
                 || Stream.concat(files(account.name()), files(LoginKeys.AUTHORITIES))
@@ -170,7 +169,10 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
                                 Stream.concat(usableKeys(), authorities()).anyMatch(key::equals));
     }
 
-    /** The real login that verifies it; empty where the configuration already rules it out, or a key alone is not enough. */
+    /**
+     * Returns the test login that verifies access; empty if the configuration already rules it out, or a key alone is
+     * not enough.
+     */
     Optional<LoginTest> test() {
         if (!accountFaults().isEmpty() || sshdFault().isPresent() || !needsOnlyKey()) {
             return Optional.empty();
@@ -187,7 +189,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         return keys.map(LoginKey::fingerprint).collect(Collectors.toSet());
     }
 
-    /** The rule that gives it a root shell. sudo applies the last one that matches. */
+    /** Returns the rule that gives the account a root shell. sudo applies the last matching rule. */
     private Optional<Rule> sudo() {
         List<Rule> rules = accounts.sudo().of(account.name()).stream()
                 .filter(Rule::isRootShell)
@@ -218,7 +220,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
                 .anyMatch(list -> list.matches("any|publickey"));
     }
 
-    /** Whether its keys, and its password if it has one, satisfy a list of methods. */
+    /** Whether the account's keys, and its password if it has one, satisfy a list of methods. */
     private boolean canAuthenticate(String list) {
         List<String> methods = List.of(list.replace("any", "publickey").split(","));
         long needed = methods.stream().filter("publickey"::equals).count();
@@ -242,7 +244,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
                 .filter(key -> !key.marks().contains("authority") && fault(key).isEmpty());
     }
 
-    /** The authorities whose certificates sshd accepts for it. */
+    /** Returns the authorities whose certificates sshd accepts for the account. */
     private Stream<LoginKey> authorities() {
         return Stream.concat(
                 listed(LoginKeys.AUTHORITIES).filter(key -> !principals().isEmpty()),
@@ -267,22 +269,23 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
                         .filter(key -> !key.marks().contains("member"))
                         .flatMap(key -> fault(key).stream())
                         .findFirst()
-                        .map(fault -> new FaultMessage(fault.id(), "sshd accepts none of its keys: " + fault.text())))
+                        .map(fault ->
+                                new FaultMessage(fault.id(), "sshd accepts none of the user's keys: " + fault.text())))
                 .or(() -> listed(LoginKeys.AUTHORITIES)
                         .findAny()
                         .map(key -> new FaultMessage(
                                 FaultId.of("no-principal"),
-                                "it has no key, and AuthorizedPrincipalsFile lists no principal for it")))
-                .orElse(new FaultMessage(FaultId.of("no-key"), "there is no key for it"));
+                                "the user has no key, and no principal in AuthorizedPrincipalsFile")))
+                .orElse(new FaultMessage(FaultId.of("no-key"), "the user has no authorized key"));
     }
 
-    /** Why a key gives no shell. */
+    /** Returns why a key does not give a shell. */
     private Optional<FaultMessage> fault(LoginKey key) {
         if (key.type().equals("RSA")
                 && key.bits() < Integer.parseInt(caller.settings().getOrDefault("requiredrsasize", "1024"))) {
             return Optional.of(new FaultMessage(
                     FaultId.of("rsa-too-small", optional("requiredrsasize"), key.bits()),
-                    "RequiredRSASize %s excludes RSA of %d bits".formatted(optional("requiredrsasize"), key.bits())));
+                    "RequiredRSASize %s excludes a %d-bit RSA key".formatted(optional("requiredrsasize"), key.bits())));
         }
         String algorithm = switch (key.type()) {
             case "RSA" -> "rsa-sha2-(256|512)|ssh-rsa";
@@ -317,8 +320,8 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         return switch (mark) {
             case "command" -> Stream.of("command= replaces the shell");
             case "expired" -> Stream.of("expiry-time= has passed");
-            case "invalid" -> Stream.of("an option is not valid");
-            case "member" -> Stream.of("it belongs to a cluster member");
+            case "invalid" -> Stream.of("a key option is invalid");
+            case "member" -> Stream.of("the key belongs to a cluster member");
             case "principals" ->
                 key.marks().contains("authority")
                         ? Stream.<String>empty()

@@ -8,24 +8,23 @@ import java.util.stream.Stream;
 /** The patterns of ssh_config(5): {@code *}, {@code ?}, comma lists with {@code !}, and networks. */
 final class Globs {
 
-    /** The node tells both the patterns and the names, and each is tried against each. */
+    /** Both the patterns and the names come from the node, and every pattern is matched against every name. */
     private static final long STEPS = 100_000_000;
 
     private Globs() {}
 
     /**
-     * Refuses what would hold a scan up.
+     * Rejects input that would stall a scan.
      *
-     * @param length of all patterns that will be tried against the names
+     * @param length the total length of the patterns that will be matched against the names
      */
     static void requireShort(long length, String names) {
         if (length * names.length() > STEPS) {
-            throw new IllegalArgumentException(
-                    "sshd's lists of users, groups and addresses are longer than is looked through");
+            throw new IllegalArgumentException("sshd's lists of users, groups and addresses are too long to evaluate");
         }
     }
 
-    /** A network or a pattern against an address. */
+    /** Whether an address matches a network or a pattern. */
     static boolean address(String pattern, String address) {
         Optional<Cidr> network = Cidr.parse(pattern);
         return network.isPresent()
@@ -33,7 +32,7 @@ final class Globs {
                 : Glob.matches(pattern, address);
     }
 
-    /** A comma list: a match that no {@code !} pattern takes away. */
+    /** Whether a value matches a comma-separated list, and none of its negated patterns. */
     static boolean list(String patterns, String value, boolean addresses) {
         boolean matched = false;
         for (String entry : patterns.split(",")) {

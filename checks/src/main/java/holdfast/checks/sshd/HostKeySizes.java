@@ -10,12 +10,12 @@ import holdfast.probe.OfferedAlgorithms;
 import holdfast.text.Shell;
 import java.util.List;
 
-/** The size of the RSA host key. For the other types, the algorithm's name gives the size. */
+/** Checks the size of the RSA host key. For the other types, the algorithm's name determines the size. */
 final class HostKeySizes {
 
     private HostKeySizes() {}
 
-    /** The verdict on the algorithms, with that on the host keys. */
+    /** Combines the result for the algorithms with the result for the host keys. */
     static Verdict added(Verdict algorithms, Sshd facts) {
         List<String> offered = facts.login()
                 .offered()
@@ -44,7 +44,7 @@ final class HostKeySizes {
         List<String> weakKeys = weak.stream()
                 .map(file -> file.path() + ":" + file.keys().getFirst().bits())
                 .toList();
-        String fault = "the host key %s is weak: RSA of %d bits".formatted(path, bits);
+        String fault = "the host key %s is weak: RSA with %d bits".formatted(path, bits);
         if (algorithms instanceof Verdict.Fail fail) {
             return (bits < 2048 ? fail.severity(Severity.MEDIUM) : fail)
                     .comparedOn("weak-host-key", weakKeys)
@@ -53,10 +53,10 @@ final class HostKeySizes {
         return fail("%s", fault)
                 .comparedOn("weak-host-key", weakKeys)
                 .severity(bits < 2048 ? Severity.MEDIUM : Severity.LOW)
-                .expected("RSA of at least 3072 bits")
+                .expected("RSA with at least 3072 bits")
                 .actual("%d bits".formatted(bits))
                 .advice(
-                        "replace the key; clients that know it will warn: ssh-keygen -t rsa -b 4096 -N '' -f "
+                        "replace the key (clients will warn that the host key has changed): ssh-keygen -t rsa -b 4096 -N '' -f "
                                 + Shell.quote(path),
                         facts.reloadCommand(),
                         "on a cluster member, publish the new key: pvecm updatecerts");

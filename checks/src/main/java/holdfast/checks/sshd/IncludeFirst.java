@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Puts the Include of the drop-in directory before every setting of sshd_config, where Debian has it. */
+/** Moves the Include of the drop-in directory before every setting in sshd_config, as in Debian's default file. */
 record IncludeFirst() implements Edit {
 
     private static final String INCLUDE = "Include /etc/ssh/sshd_config.d/*.conf";
 
-    /** A line that includes that directory and nothing else; one with further patterns stays where it is. */
+    /** A line that includes only that directory. A line with additional patterns stays in place. */
     private static final Pattern OURS = Pattern.compile(
             "\\s*\"?include\"?[ \\t=]+\"?(/etc/ssh/)?sshd_config\\.d/\\*\\.conf\"?\\s*(#.*)?",
             Pattern.CASE_INSENSITIVE);
@@ -22,7 +22,8 @@ record IncludeFirst() implements Edit {
     @Override
     public String apply(Optional<String> current) throws EditException {
         if (current.isEmpty()) {
-            throw new EditException("there is no sshd_config; put Debian's back with: ucf or dpkg --configure -a");
+            throw new EditException(
+                    "sshd_config does not exist; restore Debian's version with ucf or dpkg --configure -a");
         }
         List<String> lines = new ArrayList<>(List.of(current.get().split("\n", -1)));
         int first = first(lines);
@@ -45,6 +46,6 @@ record IncludeFirst() implements Edit {
 
     @Override
     public String purpose() {
-        return "put the Include of the drop-ins before every setting";
+        return "move the Include of the drop-in directory before all settings";
     }
 }

@@ -7,13 +7,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Whether the running daemon has read its files since they were last written: {@code sshd -T} reads the files,
- * the daemon obeys what it read at its start or last reload.
+ * Determines whether the running daemon has loaded its files since they last changed. {@code sshd -T} reads the files,
+ * but the daemon uses what it read at its start or last reload.
  */
 final class Loaded {
 
     private static final Pattern START = Pattern.compile("(?m)^ExecMainStartTimestampMonotonic=(\\d+)$");
-    /** Debian's first step of a reload is "sshd -t"; nothing is read where it fails and no signal follows. */
+    /** On Debian, a reload starts with "sshd -t". If that fails, no signal is sent and nothing is loaded. */
     private static final Pattern RELOAD = Pattern.compile("path=\\S*/kill ;[^}]*start_time=\\[@(\\d+)");
 
     private static final Pattern RUNNING = Pattern.compile("(?m)^ActiveState=(active|reloading|refreshing)$");
@@ -24,16 +24,19 @@ final class Loaded {
 
     private Loaded() {}
 
-    /** A sentence when a file is newer than what the daemon read; empty when it is not, or when systemd does not know. */
+    /**
+     * Returns a message if the daemon may not have loaded its current files; empty if it has, or if systemd does not
+     * manage it.
+     */
     static Optional<String> trouble(Sections sections) {
         Optional<Sections.Section> loaded = sections.section("loaded");
         if (loaded.isEmpty() || !loaded.get().ok()) {
-            // Only a machine without systemd has nothing to say; one that does not answer leaves it open.
+            // A machine without systemd has nothing to report. If systemd did not respond, the state is unknown.
             return loaded.map(Sections.Section::text)
                             .filter(text -> text.contains("not been booted with systemd") || text.contains("not found"))
                             .isPresent()
                     ? Optional.empty()
-                    : Optional.of("systemd does not tell when sshd last read its files");
+                    : Optional.of("systemd did not report when sshd last loaded its configuration");
         }
         String unit = loaded.get().text();
         Matcher start = START.matcher(unit);
@@ -46,7 +49,7 @@ final class Loaded {
             return Optional.empty();
         }
         if (!RUNNING.matcher(unit).find() || !start.find()) {
-            return Optional.of("systemd reports no known state and start time for ssh.service");
+            return Optional.of("systemd did not report a recognized state and start time for ssh.service");
         }
         Optional<Sections.Section> changed = sections.section("changed")
                 .filter(section -> section.ok()
@@ -54,11 +57,12 @@ final class Loaded {
                         && section.text().lines().allMatch(FILE.asMatchPredicate()));
         if (uptime.isEmpty() || now.isEmpty() || changed.isEmpty()) {
             return Optional.of(
-                    "the node does not tell when sshd's files were changed, and whether it has read them since");
+                    "the node did not report when the sshd configuration changed, or whether sshd has loaded it since");
         }
-        // The monotonic start survives clock steps; converted by the node's own two clocks of this moment.
+        // The monotonic start time is unaffected by clock steps. Convert it with the node's current uptime and wall
+        // clock.
         double started = now.get() - (uptime.get() - Long.parseLong(start.group(1)) / 1e6);
-        // systemd forgets the times of a reload with each daemon-reload; the listener's own file keeps them.
+        // systemd discards the reload times at each daemon-reload, but the listener's PID file retains them.
         double read = Math.max(
                 RELOAD.matcher(unit)
                         .results()
@@ -70,9 +74,9 @@ final class Loaded {
         Optional<MatchResult> newest = FILE.matcher(changed.get().text())
                 .results()
                 .max((one, other) -> Long.compare(Long.parseLong(one.group(1)), Long.parseLong(other.group(1))));
-        // Whole seconds on one side, so one second of doubt.
+        // File times are in full seconds, so allow a tolerance of one second.
         return newest.filter(file -> Long.parseLong(file.group(1)) > read + 1)
-                .map(file -> "%s was changed %d s after sshd last read its files"
+                .map(file -> "%s was changed %d s after sshd last loaded its configuration"
                         .formatted(file.group(2), Math.round(Long.parseLong(file.group(1)) - read)));
     }
 

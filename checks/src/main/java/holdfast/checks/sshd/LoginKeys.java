@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The keys that sshd reads for any kind of caller, as {@code ssh-keygen -l} reports them.
+ * The keys that sshd reads for any type of connection, as {@code ssh-keygen -l} reports them.
  *
  * @param files by user, or by {@link #AUTHORITIES}, {@link #OWN} and {@link #HOST}
- * @param commands each user's {@code AuthorizedKeysCommand} programs, whose keys are not known
- * @param logins sshd's settings for each break-glass user from each address of administrators
+ * @param commands each user's {@code AuthorizedKeysCommand} programs, whose keys are unknown
+ * @param logins sshd's settings for each break-glass user from each address that administrators use
  * @param trouble why ssh-keygen did not report the keys
  * @param ofEverybody whether all accounts with a shell were examined
  */
@@ -45,9 +45,9 @@ record LoginKeys(
     /** Whether sshd can use a file. */
     enum State {
         READ(""),
-        UNSAFE("sshd ignores its keys, because others may write to "),
-        UNREADABLE("it may not read its own keys in "),
-        HANGS("the file system hangs below ");
+        UNSAFE("sshd ignores the user's keys because other users can write to "),
+        UNREADABLE("the user cannot read the key file "),
+        HANGS("the file system hangs when reading ");
 
         final String words;
 
@@ -57,9 +57,11 @@ record LoginKeys(
     }
 
     /**
-     * @param path without symbolic links
-     * @param isShared whether that is below {@code /etc/pve}
-     * @param culprit the path that the state is about
+     * A file of keys.
+     *
+     * @param path with symbolic links resolved
+     * @param isShared whether the path is under {@code /etc/pve}
+     * @param culprit the path that the state refers to
      * @param logins the break-glass logins that sshd reads it for, as {@code USER/ADDRESS}
      */
     record KeyFile(
@@ -75,9 +77,11 @@ record LoginKeys(
     }
 
     /**
+     * A public key.
+     *
      * @param type such as {@code RSA} or {@code ED25519}
-     * @param marks what its options say: {@code command}, {@code expired}, {@code authority}, {@code principals}, {@code invalid}, and
-     *     {@code not-from=ADDRESS}; and {@code member} for the key of a current or former member
+     * @param marks derived from its options: {@code command}, {@code expired}, {@code authority}, {@code principals},
+     *     {@code invalid} and {@code not-from=ADDRESS}; also {@code member} for the key of a current or former member
      * @param line the checksum of its line
      */
     record LoginKey(int bits, String fingerprint, String type, Set<String> marks, long line, String comment) {
@@ -95,12 +99,16 @@ record LoginKeys(
             return type.startsWith("DSA")
                     ? Optional.of("DSA")
                     : type.startsWith("RSA") && bits < 3072
-                            ? Optional.of("RSA of %d bits".formatted(bits))
+                            ? Optional.of("RSA with %d bits".formatted(bits))
                             : Optional.empty();
         }
     }
 
-    /** @throws IllegalArgumentException when a part is missing or not recognized */
+    /**
+     * Parses the output of {@code keys.pl}.
+     *
+     * @throws IllegalArgumentException if a part is missing or not recognized
+     */
     static LoginKeys parse(Sections sections) {
         Map<String, List<KeyFile>> files = new HashMap<>();
         Map<String, List<String>> commands = new HashMap<>();
@@ -165,11 +173,11 @@ record LoginKeys(
             } else if (field[0].equals("command")) {
                 commands.add(field[1]);
             } else if (!line.isEmpty()) {
-                throw new IllegalArgumentException("unrecognized line about keys: " + line);
+                throw new IllegalArgumentException("unrecognized line in the key list: " + line);
             }
         }
         if (!keys.isEmpty()) {
-            throw new IllegalArgumentException("keys without a file");
+            throw new IllegalArgumentException("the key list contains keys without a file");
         }
         return List.copyOf(files.reversed());
     }

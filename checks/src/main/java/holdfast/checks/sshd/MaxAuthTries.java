@@ -16,10 +16,10 @@ import holdfast.probe.Probe;
 import java.util.Comparator;
 import java.util.List;
 
-/** Whoever guesses passwords or keys has to connect again after a few attempts. */
+/** Checks that sshd closes a connection after a few failed password or key attempts. */
 @CheckInfo(
-        title = "SSH allows few login attempts per connection",
-        problem = "SSH allows many login attempts per connection",
+        title = "SSH limits login attempts per connection",
+        problem = "SSH allows too many login attempts per connection",
         severity = Severity.LOW,
         proxmoxOnly = false,
         tags = {"access"},
@@ -51,12 +51,12 @@ public final class MaxAuthTries implements Check.OfNode<Sshd> {
         if (failing.isEmpty()) {
             return facts.otherServer().isPresent()
                     ? unknown("%s", facts.otherServer().get())
-                    : pass("at most %d attempts for each connection", limit);
+                    : pass("sshd allows at most %d login attempts per connection", limit);
         }
         Sshd.Caller first = failing.get(0);
         return FaultId.addTo(
                         fail(
-                                "%d attempts for each connection instead of %d: %s",
+                                "sshd allows %d login attempts per connection instead of %d: %s",
                                 tries(first), limit, facts.written().explain(KEYWORD, first)),
                         facts.ids(failing, KEYWORD, KEYWORD))
                 .comparedOn("too-many-attempts", limit)
@@ -75,18 +75,18 @@ public final class MaxAuthTries implements Check.OfNode<Sshd> {
                 .map(caller -> new Placement.Cause(KEYWORD, caller))
                 .toList();
         return Placement.hindrance(facts, DROP_IN, causes)
-                // To overrule every block would let others try more often than theirs allows.
+                // Overriding every block would raise the limit for those that set a lower one.
                 .or(() -> Placement.laterMatch(facts, DROP_IN, causes)
                         .map(line -> Remedy.refused(
-                                "MaxAuthTries %s in %s stands in the block 'Match %s', which a drop-in does not overrule"
+                                "MaxAuthTries %s in %s is in the block 'Match %s', which a drop-in file does not override"
                                         .formatted(line.value(), line.place(), line.match()),
-                                "change that line")))
+                                "edit that line manually")))
                 .orElseGet(() -> Placement.steps(
                                 facts,
                                 new Change.WriteFile(DROP_IN, "sshd/max-auth-tries.conf", new DropIn(limit)),
                                 List.of(KEYWORD))
                         .noting(
-                                "an agent that offers more than %d keys needs 'IdentitiesOnly yes' for this node",
+                                "an SSH client that offers more than %d keys needs 'IdentitiesOnly yes' for this node",
                                 limit));
     }
 }

@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Nobody logs in over SSH with a password, not even through PAM's keyboard-interactive. */
+/** Checks that SSH accepts no password logins, including those through PAM's keyboard-interactive method. */
 @CheckInfo(
-        title = "SSH accepts no passwords",
-        problem = "SSH accepts passwords",
+        title = "SSH password authentication is disabled",
+        problem = "SSH password authentication is enabled",
         severity = Severity.HIGH,
         proxmoxOnly = false,
         tags = {"access"},
@@ -33,10 +33,14 @@ import java.util.stream.Stream;
         })
 public final class PasswordAuthentication implements Check.OfNode<Sshd> {
 
-    /** sshd keeps the first value that it reads, so the name must sort before all others. */
+    /** sshd uses the first value that it reads, so this name must sort before all others. */
     public static final String DROP_IN = "/etc/ssh/sshd_config.d/00-holdfast-password-authentication.conf";
 
-    /** @param overrulesLaterBlocks whether a Match block of a later file is to lose its effect on passwords */
+    /**
+     * The model of the drop-in template.
+     *
+     * @param overrulesLaterBlocks whether it overrides the password settings of a Match block in a later file
+     */
     public record DropIn(boolean overrulesLaterBlocks) {}
 
     @Override
@@ -53,9 +57,9 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
     @Override
     public Verdict judgeWritten(Sshd facts, Policy policy) {
         if (policy.sshd().passwordAuthentication()) {
-            return pass("the policy allows passwords");
+            return pass("the policy allows SSH password authentication");
         }
-        // Root's password is of use only where PermitRootLogin is yes; sshd.root-login speaks of that.
+        // Root can use a password only with PermitRootLogin yes, which sshd.root-login covers.
         List<Sshd.Caller> open = facts.callers().stream()
                 .filter(Sshd.Caller::passwordOpens)
                 .filter(caller -> !caller.user().equals("root")
@@ -65,7 +69,7 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
             return facts.otherServer().isPresent()
                     ? unknown("%s", facts.otherServer().get())
                     : pass(
-                            "no password opens SSH, from any of %d addresses",
+                            "SSH password logins are disabled for all %d source addresses that were checked",
                             addresses(facts).size());
         }
         Sshd.Caller first = open.get(0);
@@ -74,10 +78,10 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
                         open.stream().anyMatch(caller -> caller.address().equals(address)));
         return FaultId.addTo(
                         fail(
-                                "%s may log in with a password from %s: %s",
+                                "%s can log in with a password from %s: %s",
                                 who(open),
                                 everywhere
-                                        ? "anywhere"
+                                        ? "any address"
                                         : open.stream()
                                                 .map(Sshd.Caller::from)
                                                 .distinct()
@@ -102,8 +106,8 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
         Remedy fix = fix(facts, open);
         return fix instanceof Remedy.Steps steps && !facts.login().byKey()
                 ? Remedy.refused(
-                                "this run logs in with a password, and would lock itself out",
-                                "put a key of this machine into %s's authorized_keys, and leave -k away"
+                                "holdfast logged in with a password, so this fix would lock it out",
+                                "add this machine's SSH key to the authorized_keys of %s, then run again without -k"
                                         .formatted(facts.login().user()))
                         .then(steps)
                 : fix;
@@ -127,15 +131,15 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
                                     "challengeresponseauthentication"));
                     return laterMatch
                             .map(line -> steps.noting(
-                                    "the block 'Match %s' in %s no longer lets passwords in",
+                                    "the block 'Match %s' in %s will no longer allow passwords",
                                     line.match(), line.place()))
                             .orElse(steps)
                             .noting(
-                                    "whoever logs in with a password today needs a key from now on; 'pvecm add --use_ssh' and 'pvecm qdevice setup' ask for one once");
+                                    "users who log in with a password will need an SSH key; 'pvecm add --use_ssh' and 'pvecm qdevice setup' also prompt once for a password");
                 });
     }
 
-    /** Whoever needs a key and something typed would be left without any way in. */
+    /** Refuses if users need a password or code in addition to a key, because they would be locked out. */
     private static Optional<Remedy> secondFactor(Sshd facts) {
         return facts.callers().stream()
                 .filter(caller -> !caller.settings()
@@ -148,18 +152,18 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
                 .findFirst()
                 .map(
                         caller -> Remedy.refused(
-                                "AuthenticationMethods %s asks %s for something typed beside a key, and without it nobody of them would get in any more"
+                                "AuthenticationMethods %s requires a password or code from %s, so disabling those methods would block the login"
                                         .formatted(
                                                 caller.settings().get("authenticationmethods"),
                                                 caller.user().equals("nobody") ? "users" : caller.user()),
-                                "set PasswordAuthentication no by hand, and KbdInteractiveAuthentication no for those who need no second factor"));
+                                "manually set PasswordAuthentication no, and KbdInteractiveAuthentication no for users who need no second factor"));
     }
 
     private static Set<String> addresses(Sshd facts) {
         return facts.callers().stream().map(Sshd.Caller::address).collect(Collectors.toSet());
     }
 
-    /** "nobody" stands for every user that no Match block names. */
+    /** The user "nobody" represents every user that no Match block names. */
     private static String who(List<Sshd.Caller> open) {
         List<String> users =
                 open.stream().map(Sshd.Caller::user).distinct().sorted().toList();

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a drop-in of ours gets its say: it sorts before all others, since sshd keeps the first value that it reads; the
- * Include that reads it stands before every setting; and where a file that is read even earlier wins, that one is
- * named, not fought.
+ * Makes a holdfast drop-in take effect. It sorts before all others, because sshd uses the first value that it reads,
+ * and its Include precedes every setting. If an even earlier file takes precedence, that file is reported and left
+ * unchanged.
  */
 final class Placement {
 
@@ -19,49 +19,53 @@ final class Placement {
     private Placement() {}
 
     /**
-     * What keeps a drop-in from having its way, whatever it says.
+     * Returns a refusal if a drop-in cannot take effect, whatever it contains.
      *
-     * @param path where it is to stand
-     * @param failing the callers for whom the check fails, each with the keyword that is the cause
+     * @param path the drop-in's path
+     * @param failing the connections for which the check fails, each with the responsible keyword
      */
     static Optional<Remedy> hindrance(Sshd facts, String path, List<Cause> failing) {
         Written written = facts.written();
         if (facts.otherServer().isPresent()) {
             return Optional.of(Remedy.refused(
-                    facts.otherServer().get(), "stop the second server, or give it the same settings by hand"));
+                    facts.otherServer().get(),
+                    "stop the second SSH server, or apply the same settings to it manually"));
         }
         if (!written.main().equals(MAIN)) {
             return Optional.of(Remedy.refused(
                     written.main().isEmpty()
-                            ? "the files that sshd reads could not be found"
-                            : "sshd was started with the file %s, which a drop-in of ours does not reach"
+                            ? "the sshd configuration files could not be found"
+                            : "sshd was started with the configuration file %s, so a drop-in file may have no effect"
                                     .formatted(written.main()),
-                    "set what is wanted in that file, or start sshd without -f"));
+                    "make the change in that file, or start sshd without -f"));
         }
         for (Cause cause : failing) {
             Optional<Written.Line> winner = cause.winner(written);
             if (winner.isPresent() && isEarlier(winner.get(), path)) {
                 return Optional.of(Remedy.refused(
-                        "%s %s in %s is read before anything that holdfast writes, and sshd keeps the first value"
+                        "%s %s in %s is read before holdfast's drop-in file, and sshd uses the first value"
                                 .formatted(
                                         winner.get().keyword(),
                                         winner.get().value(),
                                         winner.get().place()),
-                        "remove that line from %s, or rename the file so that it sorts behind %s"
+                        "remove that line from %s, or rename the file so that it sorts after %s"
                                 .formatted(winner.get().file(), path.substring(DIRECTORY.length()))));
             }
         }
         return Optional.empty();
     }
 
-    /** A caller for whom a check fails, and the keyword that is the cause. */
+    /** A connection for which a check fails, and the responsible keyword. */
     record Cause(String keyword, Sshd.Caller caller) {
         Optional<Written.Line> winner(Written written) {
             return written.winner(keyword, caller.setting(keyword), caller);
         }
     }
 
-    /** Whether a Match block of a later file is to blame, which only a Match block of ours overrules. */
+    /**
+     * Returns the responsible line if it is in a Match block of a later file, which only another Match block can
+     * override.
+     */
     static Optional<Written.Line> laterMatch(Sshd facts, String path, List<Cause> failing) {
         return failing.stream()
                 .flatMap(cause -> cause.winner(facts.written()).stream())
@@ -77,9 +81,9 @@ final class Placement {
     }
 
     /**
-     * The steps: the drop-in, the Include where it is needed, validation, reload.
+     * Returns the steps: write the drop-in, move the Include if needed, validate and reload.
      *
-     * @param keywords what it sets, in lower case
+     * @param keywords the keywords that the drop-in sets, in lower case
      */
     static Remedy.Steps steps(Sshd facts, Change.WriteFile dropIn, List<String> keywords) {
         List<Change> changes = new ArrayList<>();
@@ -88,11 +92,11 @@ final class Placement {
         if (moved) {
             changes.add(new Change.EditFile(MAIN, new IncludeFirst(), false));
         }
-        changes.add(new Change.Validate("sshd -t", "sshd -t accepts all files together"));
+        changes.add(new Change.Validate("sshd -t", "the complete sshd configuration"));
         // Decided on the node, since an undo repeats this command later.
         changes.add(new Change.Reload(
                         "if systemctl is-active --quiet ssh.socket; then systemctl try-restart ssh.service; else systemctl reload ssh.service; fi",
-                        "sshd reads its files; sessions that are open stay open")
+                        "reload sshd (existing sessions stay open)")
                 .byHand(facts.reloadCommand()));
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))
                 .guarded()
@@ -100,7 +104,7 @@ final class Placement {
                 .judgedFirst();
         return moved
                 ? steps.noting(
-                        "every other file in %s comes into effect too, since the Include is put where Debian has it",
+                        "all other files in %s also take effect, because the Include moves to the top of sshd_config",
                         DIRECTORY)
                 : steps;
     }

@@ -26,13 +26,13 @@ record RemoveKeys(List<String> fingerprints, Set<Long> lines) implements Edit {
                 .collect(Collectors.joining());
     }
 
-    /** Of printable ASCII only, so that the file's encoding does not matter. */
+    /** Covers printable ASCII only, so that the file's encoding does not matter. */
     private static long checksum(String line) {
         return Integer.toUnsignedLong(line.replaceAll("[^!-~]", "").hashCode());
     }
 
     @Override
     public String purpose() {
-        return "take out " + String.join(", ", fingerprints);
+        return "remove " + String.join(", ", fingerprints);
     }
 }

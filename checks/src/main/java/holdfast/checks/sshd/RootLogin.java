@@ -20,10 +20,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Root gets over SSH no further than the policy allows, from any address, and cluster members still reach each other. */
+/**
+ * Checks that root's SSH access from any address does not exceed the policy, and that cluster members can still log in
+ * to each other.
+ */
 @CheckInfo(
-        title = "Root logs in over SSH only as the policy allows",
-        problem = "Root's login over SSH is not as the policy wants it",
+        title = "SSH root login complies with the policy",
+        problem = "SSH root login does not comply with the policy",
         severity = Severity.HIGH,
         proxmoxOnly = false,
         tags = {"access", "cis"},
@@ -35,16 +38,17 @@ import java.util.stream.Stream;
         })
 public final class RootLogin implements Check.OfNode<Sshd> {
 
-    /** sshd keeps the first value that it reads, so the name must sort before all others. */
+    /** sshd uses the first value that it reads, so this name must sort before all others. */
     public static final String DROP_IN = "/etc/ssh/sshd_config.d/00-holdfast-root-login.conf";
 
     /**
-     * The values of the template.
+     * The model of the drop-in template.
      *
-     * @param rootLogin what root may do from anywhere
-     * @param peers the members' addresses, including this node's, and the networks that they migrate over; empty on a standalone node
-     * @param rootLoginFromPeers what root may do from those
-     * @param overrulesLaterBlocks whether a Match block of a later file is to lose its effect on root's login
+     * @param rootLogin root's access from any address
+     * @param peers the members' addresses, including this node's, and their migration networks; empty on a standalone
+     *     node
+     * @param rootLoginFromPeers root's access from those addresses
+     * @param overrulesLaterBlocks whether it overrides the root login setting of a Match block in a later file
      */
     public record DropIn(
             holdfast.policy.RootLogin rootLogin,
@@ -56,7 +60,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         }
     }
 
-    /** Whether a text of {@link #DROP_IN} disables root's login from outside the cluster. */
+    /** Whether this content of {@link #DROP_IN} disables root login from outside the cluster. */
     public static boolean disablesRoot(String text) {
         return text.lines().anyMatch("PermitRootLogin no"::equals);
     }
@@ -77,7 +81,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                 .filter(caller -> caller.user().equals("root"))
                 .toList();
         if (root.isEmpty()) {
-            return unknown("sshd was not asked about root");
+            return unknown("sshd's settings for root were not queried");
         }
         List<Sshd.Caller> tooOpen = root.stream()
                 .filter(caller -> caller.rootLogin().compareTo(wanted(facts, caller, policy)) > 0)
@@ -97,7 +101,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                                     "root cannot log in from %s; %s",
                                     (cutOff.get().kind() == Sshd.Kind.SELF
                                                     ? "the node's own address %s: 'pvecm qdevice setup' and 'remove' fail halfway"
-                                                    : "the cluster member %s: migration, replication and shells between nodes break")
+                                                    : "cluster member %s, which breaks migration, replication and shells between nodes")
                                             .formatted(cutOff.get().address()),
                                     keptOut(facts, cutOff.get())),
                             facts.ids(
@@ -108,7 +112,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                     .comparedOn(
                             cutOff.get().rootIsListed() ? "member-locked-out" : "member-not-allowed",
                             policy.sshd().rootLoginFromPeers().name())
-                    .expected("root login from peers: "
+                    .expected("root login from cluster members: "
                             + policy.sshd().rootLoginFromPeers().label())
                     .actual("PermitRootLogin " + cutOff.get().setting("permitrootlogin"))
                     .evidence(Sshd.evidence(List.of(cutOff.get()), "permitrootlogin", "pubkeyauthentication"))
@@ -116,34 +120,34 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         }
         if (facts.missingPeers().isPresent()) {
             return unknown(
-                    "the addresses of the other cluster members are not known: %s",
+                    "the addresses of the other cluster members are unknown: %s",
                     facts.missingPeers().get());
         }
         if (facts.otherServer().isPresent()) {
             return unknown("%s", facts.otherServer().get());
         }
         return pass(
-                "root login is at most %s%s",
+                "the most permissive SSH root login setting is '%s'%s",
                 root.stream()
                         .map(Sshd.Caller::rootLogin)
                         .max(Enum::compareTo)
                         .orElseThrow()
                         .label(),
                 root.stream().anyMatch(caller -> caller.kind() == Sshd.Kind.PEER)
-                        ? ", and cluster members reach each other"
+                        ? ", and cluster members are allowed to log in"
                         : "");
     }
 
-    /** Why root cannot log in: PermitRootLogin is not the only line that keeps it out. */
+    /** Explains why root cannot log in. PermitRootLogin is not the only possible cause. */
     private static String keptOut(Sshd facts, Sshd.Caller caller) {
         if (!caller.rootIsListed()) {
-            return "AllowUsers, DenyUsers, AllowGroups or DenyGroups keep root out";
+            return "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks root";
         }
         return caller.setting("permitrootlogin").equals("no")
                         || caller.setting("permitrootlogin").equals("forced-commands-only")
                         || caller.setting("pubkeyauthentication").equals("yes")
                 ? facts.written().explain("permitrootlogin", caller)
-                : "PubkeyAuthentication is no, and members use keys";
+                : "PubkeyAuthentication is disabled, but members log in with keys";
     }
 
     private static Verdict tooOpen(Sshd facts, Policy policy, List<Sshd.Caller> tooOpen) {
@@ -156,7 +160,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                 .toList();
         Verdict.Fail fail = FaultId.addTo(
                         fail(
-                                "root may log in %s from %s: %s",
+                                "root can log in %s from %s: %s",
                                 password ? "with a password" : "with a key",
                                 describe(sameLevel),
                                 facts.written().explain("permitrootlogin", worst)),
@@ -171,7 +175,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                 .comparedOn(
                         "allowed-from-members",
                         policy.sshd().rootLoginFromPeers().name())
-                .expected("%s; from cluster peers %s"
+                .expected("%s; from cluster members: %s"
                         .formatted(
                                 policy.sshd().rootLogin().label(),
                                 policy.sshd().rootLoginFromPeers().label()))
@@ -192,11 +196,11 @@ public final class RootLogin implements Check.OfNode<Sshd> {
     private static String describe(List<Sshd.Caller> callers) {
         boolean everywhere = callers.stream().anyMatch(caller -> caller.kind() == Sshd.Kind.OUTSIDE);
         return everywhere
-                ? "anywhere"
+                ? "any address"
                 : Plural.list(callers.stream().map(Sshd.Caller::from).toList(), 3);
     }
 
-    /** Peers that are kept out by something else than PermitRootLogin are not let in by it. */
+    /** Changing PermitRootLogin does not help members that another setting blocks. */
     private static Remedy letPeersIn(Sshd facts, Policy policy, Sshd.Caller cutOff) {
         boolean byThisKeyword = cutOff.rootIsListed()
                 && (cutOff.setting("permitrootlogin").equals("no")
@@ -204,9 +208,9 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         return byThisKeyword
                 ? remedy(facts, policy, List.of(cutOff))
                 : Remedy.refused(
-                        "%s, and holdfast does not undo what somebody has closed on purpose"
+                        "%s, and holdfast does not remove a restriction that may be intentional"
                                 .formatted(keptOut(facts, cutOff)),
-                        "let root in from %s there: Match User root Address %s"
+                        "allow root from %s in the sshd configuration: Match User root Address %s"
                                 .formatted(cutOff.address(), cutOff.address()));
     }
 
@@ -219,12 +223,13 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         Remedy fix = Placement.hindrance(facts, DROP_IN, causes)
                 .or(() -> clusterBreaks(facts, policy))
                 .or(() -> laterMatch
-                        // To overrule every later block with something softer than "no" could open what others close.
+                        // Overriding every later block with anything but "no" could allow logins that other blocks
+                        // deny.
                         .filter(line -> policy.sshd().rootLogin() != holdfast.policy.RootLogin.NO)
                         .map(line -> Remedy.refused(
-                                "%s %s in %s stands in the block 'Match %s', which a drop-in does not overrule"
+                                "%s %s in %s is in the block 'Match %s', which a drop-in file does not override"
                                         .formatted(line.keyword(), line.value(), line.place(), line.match()),
-                                "change that line")))
+                                "edit that line manually")))
                 .orElseGet(() -> {
                     Remedy.Steps steps = Placement.steps(
                             facts,
@@ -234,14 +239,14 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                         steps = steps.noting(
                                         "a node that joins the cluster later cannot log in here as root, which breaks migration, replication and shells: run this fix on all members after every join")
                                 .noting(
-                                        "an inventory that logs in as root stops working: set 'ansible_user: %s' and 'ansible_become: true' in it",
+                                        "an inventory that logs in as root will stop working: set 'ansible_user: %s' and 'ansible_become: true' in it",
                                         facts.login().user().equals("root")
                                                 ? "USER"
                                                 : facts.login().user());
                     }
                     return overrule
                             ? steps.noting(
-                                    "the block 'Match %s' in %s loses its effect on root's login",
+                                    "the block 'Match %s' in %s will no longer affect root login",
                                     laterMatch.get().match(), laterMatch.get().place())
                             : steps;
                 });
@@ -252,24 +257,24 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                 : fix;
     }
 
-    /** What would break migration and replication is not done, whoever asks for it. */
+    /** Refuses a change that would break migration and replication, even if the policy requires it. */
     private static Optional<Remedy> clusterBreaks(Sshd facts, Policy policy) {
         boolean clustered = facts.callers().stream().anyMatch(caller -> caller.kind() == Sshd.Kind.PEER);
         if (facts.missingPeers().isPresent()) {
             return Optional.of(
                     Remedy.refused(
-                            "the addresses of the other cluster members are not known, so they would be shut out: migration, replication and shells between nodes would break; %s"
+                            "the addresses of the other cluster members are unknown, so the fix would lock them out and break migration, replication and shells between nodes: %s"
                                     .formatted(facts.missingPeers().get()),
-                            "bring /etc/pve back (systemctl status pve-cluster), or give that name an address in /etc/hosts, then try again"));
+                            "restore /etc/pve (systemctl status pve-cluster), or add the member's name to /etc/hosts, then try again"));
         }
         return clustered && policy.sshd().rootLoginFromPeers() == holdfast.policy.RootLogin.NO
                 ? Optional.of(Remedy.refused(
-                        "the policy shuts root out between cluster members, and Proxmox VE needs it for migration, replication and shells",
+                        "the policy disables root login between cluster members, which Proxmox VE needs for migration, replication and shells",
                         "set sshd.root_login_from_peers to prohibit-password"))
                 : Optional.empty();
     }
 
-    /** The door that this run came in by. */
+    /** Refuses a change that would block the login that this run uses. */
     private static Optional<Remedy.Refused> ownLogin(Sshd facts, Policy policy) {
         if (!facts.login().user().equals("root")) {
             return Optional.empty();
@@ -280,24 +285,24 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         if (left == holdfast.policy.RootLogin.NO) {
             return Optional.of(
                     Remedy.refused(
-                            "this run logs in as root%s, and would lock itself out"
+                            "holdfast logged in as root%s, so this fix would lock it out"
                                     .formatted(facts.client()
                                             .map(client -> " from " + client.address())
                                             .orElse("")),
-                            "log in as another user who may become root, and let holdfast fix it: -e ansible_user=ops -b",
-                            "or allow root by key in the policy, and name a user who must always get in: sshd: { root_login: prohibit-password, break_glass: [ops] }"));
+                            "run the fix as another user who can become root: -e ansible_user=ops -b",
+                            "or allow key-based root login in the policy, and add a break-glass user: sshd: { root_login: prohibit-password, break_glass: [ops] }"));
         }
         return left == holdfast.policy.RootLogin.PROHIBIT_PASSWORD
                         && !facts.login().byKey()
                 ? Optional.of(Remedy.refused(
-                        "this run logs in as root with a password, and would lock itself out",
-                        "put a key of this machine into root's authorized_keys, and use it"))
+                        "holdfast logged in as root with a password, so this fix would lock it out",
+                        "add this machine's SSH key to root's authorized_keys, and log in with that key"))
                 : Optional.empty();
     }
 
     private static DropIn dropIn(Sshd facts, Policy policy, boolean overrule) {
         List<Cidr> peers = peers(facts.callers());
-        // Networks of migration and replication only where there is somebody to migrate to.
+        // The migration and replication networks matter only if there are other members.
         List<Cidr> all = peers.isEmpty()
                 ? List.of()
                 : Stream.concat(peers.stream(), facts.peerNetworks().stream())
@@ -306,7 +311,9 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         return new DropIn(policy.sshd().rootLogin(), all, policy.sshd().rootLoginFromPeers(), overrule);
     }
 
-    /** All members, since pvecm also logs in to the node that it runs on; none where there is no other member. */
+    /**
+     * Returns all members, because pvecm also logs in to the node that it runs on; empty if there is no other member.
+     */
     private static List<Sshd.Caller> members(List<Sshd.Caller> callers) {
         return callers.stream().noneMatch(caller -> caller.kind() == Sshd.Kind.PEER)
                 ? List.of()

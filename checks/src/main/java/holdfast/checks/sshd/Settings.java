@@ -25,7 +25,10 @@ final class Settings {
 
     private Settings() {}
 
-    /** The values by keyword in lower case. Lists such as {@code allowusers} repeat their keyword, and are joined by blanks. */
+    /**
+     * Returns the values by lower-case keyword. Lists such as {@code allowusers} repeat their keyword, and are joined
+     * with spaces.
+     */
     static Map<String, String> parse(String text) {
         if (text.isBlank()) {
             throw new IllegalArgumentException("sshd -T printed no settings");

@@ -25,18 +25,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What sshd does, in its own words ({@code sshd -T -C user=…,addr=…}), for each kind of caller, and the lines
- * of its files that say so.
+ * The effective sshd settings ({@code sshd -T -C user=…,addr=…}) for each type of connection, and the configuration
+ * lines that set them.
  *
- * @param callers sshd's effective settings, once per user and address
- * @param algorithms its lists of algorithms, which are the same for all callers, by keyword
- * @param written the lines that matter, in the order in which sshd reads them
- * @param missingPeers why the addresses of all cluster members, or their networks, could not be found
- * @param peerNetworks the networks that datacenter.cfg names for migration and replication
- * @param login how this run got in
- * @param keys the keys of root, of those who must always get in, and of everybody with a shell
- * @param otherServer another SSH server, which obeys other files and was not asked, as a sentence
- * @param unread why the daemon may do something else than these answers, which come from its files, as a sentence
+ * @param callers the effective settings for each user and address
+ * @param algorithms the algorithm lists by keyword, which are the same for all connections
+ * @param written the relevant lines, in the order in which sshd reads them
+ * @param missingPeers why the addresses or networks of the cluster members could not be determined
+ * @param peerNetworks the migration and replication networks in datacenter.cfg
+ * @param login how this run logged in
+ * @param keys the keys of root, the break-glass users and every account with a shell
+ * @param otherServer a message about a second SSH server, which has its own configuration and was not queried
+ * @param unread a message on why the running daemon may differ from its files
  * @param socketActivated whether ssh.socket is active
  */
 record Sshd(
@@ -57,7 +57,7 @@ record Sshd(
     /** The sections whose failure is reported by the checks that need them. */
     private static final List<String> MAY_FAIL = List.of("loaded", "changed", "uptime", "people", "fingerprints");
 
-    /** An address of nobody: documentation networks of RFC 5737 and RFC 3849. */
+    /** Addresses that belong to no host: the documentation networks of RFC 5737 and RFC 3849. */
     private static final List<String> OUTSIDE = List.of("203.0.113.77", "2001:db8:ffff::77");
 
     Sshd {
@@ -74,7 +74,7 @@ record Sshd(
                 .toList();
     }
 
-    /** Whether a caller is a member of the cluster, or comes from a network that members use. */
+    /** Whether a connection comes from a cluster member, or from a network that members use. */
     boolean fromCluster(Caller caller) {
         return caller.kind() == Kind.PEER
                 || caller.kind() == Kind.SELF
@@ -83,14 +83,14 @@ record Sshd(
                         .orElse(false);
     }
 
-    /** Why an address is asked about. */
+    /** Why an address is queried. */
     enum Kind {
-        PEER("a cluster peer"),
+        PEER("a cluster member"),
         SELF("the node itself"),
-        CLIENT("where holdfast comes from"),
+        CLIENT("the holdfast controller"),
         ADMIN("an admin network"),
-        MATCH("named by a Match block"),
-        OUTSIDE("anywhere else");
+        MATCH("listed in a Match block"),
+        OUTSIDE("any other address");
 
         final String words;
 
@@ -100,11 +100,11 @@ record Sshd(
     }
 
     /**
-     * sshd's answer for one user from one address.
+     * The effective settings for one user from one address.
      *
-     * @param address where from; with {@code @NAME} behind it where the name makes the difference
-     * @param to the address and port of ours that were knocked at, where those make a difference; else empty
-     * @param settings keyword in lower case to value, as {@code sshd -T} prints them
+     * @param address the source address, followed by {@code @NAME} if the host name matters
+     * @param to the local address and port of the connection, if they matter; otherwise empty
+     * @param settings values by lower-case keyword, as {@code sshd -T} prints them
      * @param rootGroups the groups that root is in
      */
     record Caller(
@@ -118,12 +118,12 @@ record Sshd(
         String setting(String keyword) {
             String value = settings.get(keyword);
             if (value == null) {
-                throw new IllegalArgumentException("sshd -T says nothing of " + keyword);
+                throw new IllegalArgumentException("sshd -T did not report " + keyword);
             }
             return value;
         }
 
-        /** Whether a password alone opens the door: PAM's through keyboard-interactive is one too. */
+        /** Whether a password alone is enough to log in, including through PAM's keyboard-interactive method. */
         boolean passwordOpens() {
             boolean plain = setting("passwordauthentication").equals("yes");
             boolean interactive = setting("kbdinteractiveauthentication").equals("yes")
@@ -132,21 +132,21 @@ record Sshd(
             if (methods.equals("any")) {
                 return plain || interactive;
             }
-            // Each list is an alternative, and all of its methods are needed.
+            // Each list is an alternative, and all of its methods are required.
             return Stream.of(methods.split("\\s+"))
                     .anyMatch(list -> Stream.of(list.split(","))
                             .allMatch(method -> (method.equals("password") && plain)
                                     || (method.startsWith("keyboard-interactive") && interactive)));
         }
 
-        /** The setting that lets a password in, for messages. */
+        /** Returns the setting that allows passwords, for messages. */
         String passwordSetting() {
             return setting("passwordauthentication").equals("yes")
                     ? "passwordauthentication"
                     : "kbdinteractiveauthentication";
         }
 
-        /** How far root really gets: what PermitRootLogin, the password methods and the allow lists leave. */
+        /** Returns root's effective access, given PermitRootLogin, the password methods and the allow lists. */
         RootLogin rootLogin() {
             if (!rootIsListed()) {
                 return RootLogin.NO;
@@ -166,7 +166,7 @@ record Sshd(
             };
         }
 
-        /** Whether AllowUsers, DenyUsers and their groups let root in from here. */
+        /** Whether AllowUsers, DenyUsers, AllowGroups and DenyGroups allow root from this address. */
         boolean rootIsListed() {
             return Allowed.in(settings, "root", address, rootGroups);
         }
@@ -177,11 +177,11 @@ record Sshd(
         }
 
         String from() {
-            return "%s (%s)%s".formatted(address, kind.words, to.isEmpty() ? "" : " at our " + to);
+            return "%s (%s)%s".formatted(address, kind.words, to.isEmpty() ? "" : " to local address " + to);
         }
     }
 
-    /** Both checks ask the same, so that it is asked once. */
+    /** The sshd checks share this probe, so that it runs only once. */
     static Probe<Sshd> probe(Policy policy) {
         String admins =
                 policy.firewall().adminNetworks().stream().map(Cidr::sample).collect(Collectors.joining(" "));
@@ -200,18 +200,19 @@ record Sshd(
                 Duration.ofSeconds(25),
                 output -> output.ok()
                         ? parse(Sections.withClocks(output))
-                        : Reading.unknown("sshd could not be asked: %s", output.complaint()));
+                        : Reading.unknown("sshd could not be queried: %s", output.complaint()));
     }
 
     /**
-     * Finds out on the node who the peers are, which addresses and users the Match blocks name, and asks sshd about each
-     * kind of caller that they tell apart. Without any Match block one answer holds for all. Then it reads whose keys sshd takes.
+     * Finds the cluster members and the addresses and users in Match blocks, then queries sshd for each type of
+     * connection that those blocks distinguish. Without Match blocks, one query covers all. Finally, it reads the keys
+     * that sshd accepts.
      */
     private static final String SCRIPT = Stream.of("key-files.pl", "effective.pl", "keys.pl")
             .map(name -> ScriptFile.beside(Sshd.class, name))
             .collect(Collectors.joining());
 
-    /** The settings that checks ask for: of these the lines of the files are read, and sshd's answers. */
+    /** The settings that the checks need. The probe reads their effective values and their configuration lines. */
     static final List<String> KEYWORDS = List.of(
             "MaxAuthTries",
             "PermitRootLogin",
@@ -231,14 +232,14 @@ record Sshd(
 
     static Reading<Sshd> parse(Sections sections) {
         if (sections.section("finished").isEmpty()) {
-            return Reading.unknown("the answers about sshd are not complete");
+            return Reading.unknown("the output of the sshd probe is incomplete");
         }
         Optional<String> failed = sections.all().entrySet().stream()
                 .filter(entry -> !entry.getValue().ok() && !MAY_FAIL.contains(entry.getKey()))
                 .map(Map.Entry::getKey)
                 .min(Comparator.naturalOrder());
         if (failed.isPresent()) {
-            return Reading.unknown("the section '%s' about sshd could not be read", failed.get());
+            return Reading.unknown("the section '%s' of the sshd probe could not be read", failed.get());
         }
         Written written = Written.parse(
                 sections.section("written").map(Sections.Section::text).orElse(""));
@@ -255,7 +256,7 @@ record Sshd(
             if (parts.length == 2) {
                 addresses.put(parts[1], Kind.valueOf(parts[0]));
             } else {
-                return Reading.unknown("not an address of a caller: %s", entry);
+                return Reading.unknown("invalid source address in the sshd probe output: %s", entry);
             }
         }
         List<String> rootGroups = sections.section("root-groups")
@@ -272,10 +273,10 @@ record Sshd(
             Map<String, String> settings = Settings.parse(answer(sections, section.text()));
             String to = words.length < 4 || words[3].equals(here) ? "" : words[3].replaceFirst("/(\\d+)$", " port $1");
             if (match) {
-                Kind kind = Objects.requireNonNull(addresses.get(words[2]), "an answer for an unlisted address");
+                Kind kind = Objects.requireNonNull(addresses.get(words[2]), "settings for an unlisted address");
                 callers.add(new Caller(words[1], words[2], to, kind, settings, rootGroups));
             } else {
-                // sshd has no Match block: what it says of one caller it says of all.
+                // Without Match blocks, the settings for one connection apply to all.
                 addresses.forEach((address, kind) -> {
                     callers.add(new Caller("root", address, "", kind, settings, rootGroups));
                     callers.add(new Caller("nobody", address, "", kind, settings, rootGroups));
@@ -287,7 +288,7 @@ record Sshd(
                 .thenComparingInt(caller -> order.indexOf(caller.address()))
                 .thenComparing(Caller::to));
         if (callers.isEmpty()) {
-            return Reading.unknown("sshd gave no answers");
+            return Reading.unknown("sshd reported no settings");
         }
         return Reading.known(new Sshd(
                 callers,
@@ -297,14 +298,14 @@ record Sshd(
                 written,
                 sections.section("missing-peers")
                         .map(section -> section.text().strip())
-                        .or(() -> Optional.of("the node did not tell them"))
+                        .or(() -> Optional.of("the node did not report them"))
                         .filter(why -> !why.isEmpty()),
                 Stream.of(sections.section("networks")
                                 .map(Sections.Section::text)
                                 .orElse("")
                                 .strip()
                                 .split("\\s+"))
-                        // With host bits set, Proxmox means the network around them.
+                        // If host bits are set, Proxmox VE uses the enclosing network.
                         .flatMap(network -> Cidr.enclosing(network).stream())
                         .toList(),
                 sections.section("others")
@@ -312,7 +313,7 @@ record Sshd(
                                 .lines()
                                 .filter(line -> !line.isBlank())
                                 .findFirst())
-                        .map("another SSH server runs here and was not asked: %s"::formatted),
+                        .map("a second SSH server is running and was not checked: %s"::formatted),
                 Loaded.trouble(sections),
                 sections.section("socket")
                         .filter(section -> section.text().strip().equals("yes"))
@@ -321,12 +322,13 @@ record Sshd(
                 LoginKeys.parse(sections)));
     }
 
-    /** Callers that no Match block tells apart have one answer, and the others refer to it. */
+    /** Connections that no Match block distinguishes share one section, and the others refer to it. */
     private static String answer(Sections sections, String text) {
         return text.startsWith(LIKE)
                 ? sections.section("ask " + text.substring(LIKE.length()).strip())
                         .map(Sections.Section::text)
-                        .orElseThrow(() -> new IllegalArgumentException("an answer about sshd is missing"))
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("a section of the sshd probe output is missing"))
                 : text;
     }
 
@@ -344,24 +346,25 @@ record Sshd(
                 keys);
     }
 
-    /** A pass holds only for the server that was asked. */
+    /** A pass applies only to the server that was queried. */
     Verdict ofOnlyServer(Verdict verdict) {
         return verdict instanceof Verdict.Pass && otherServer.isPresent()
                 ? Verdict.unknown("%s", otherServer.get())
                 : verdict;
     }
 
-    /** What a verdict on the files is worth while the daemon has not read them. */
+    /** Turns a result that is based on the files into unknown if the daemon has not loaded them. */
     Verdict inForce(Verdict written) {
         if (unread.isEmpty() || written instanceof Verdict.Unknown) {
             return written;
         }
         return written instanceof Verdict.Fail fail
                 ? Verdict.unknown(
-                        "%s, so what it does now is not known; once it reads them: %s; run '%s' and scan again",
+                        "the effective settings are unknown: %s; after a reload: %s; run '%s' and scan again",
                         unread.get(), fail.because(), reloadCommand())
                 : Verdict.unknown(
-                        "the files are right, but %s: run '%s' and scan again", unread.get(), reloadCommand());
+                        "the sshd configuration files are compliant, but %s: run '%s' and scan again",
+                        unread.get(), reloadCommand());
     }
 
     /** A reload terminates a socket-activated sshd, which cannot bind the port that systemd holds. */
@@ -369,12 +372,12 @@ record Sshd(
         return socketActivated ? "systemctl try-restart ssh" : "systemctl reload ssh";
     }
 
-    /** Where this run comes from, as sshd sees it; empty where it did not come over SSH. */
+    /** Returns this run's connection as sshd sees it; empty if the run does not use SSH. */
     Optional<Caller> client() {
         return callers.stream().filter(caller -> caller.kind() == Kind.CLIENT).findFirst();
     }
 
-    /** Evidence: the effective settings of some callers, one line each, and none that another check is about. */
+    /** Returns the effective settings of some connections as evidence, one line each, limited to the given keywords. */
     static List<String> evidence(List<Caller> callers, String... keywords) {
         return callers.stream()
                 .limit(12)

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a release of OpenSSH should offer, from the file of that release in {@code algorithms/}. */
+/** The algorithms that an OpenSSH release should offer, from that release's file in {@code algorithms/}. */
 final class StrongAlgorithms {
 
-    /** In the order of sshd_config(5), as written there. */
+    /** In the order and spelling of sshd_config(5). */
     static final List<String> KEYWORDS = List.of("KexAlgorithms", "HostKeyAlgorithms", "Ciphers", "MACs");
 
-    /** Of Debian 11, 12 and 13; a release between takes the older one's. */
+    /** The releases of Debian 11, 12 and 13. A release in between uses the older one's lists. */
     private static final List<String> RELEASES = List.of("8.4", "9.2", "10.0");
 
     private static final Pattern OPENSSH = Pattern.compile("OpenSSH_(\\d{1,3})\\.(\\d{1,3})");
@@ -44,7 +44,11 @@ final class StrongAlgorithms {
         return all;
     }
 
-    /** @param software a server's identification; one that is no OpenSSH gets the newest lists */
+    /**
+     * Returns the lists for a server.
+     *
+     * @param software the server's identification; a server other than OpenSSH gets the newest lists
+     */
     static StrongAlgorithms of(String software) {
         Matcher version = OPENSSH.matcher(software);
         String best = RELEASES.getLast();
@@ -65,7 +69,7 @@ final class StrongAlgorithms {
         return Integer.parseInt(major) * 1000 + Integer.parseInt(minor);
     }
 
-    /** Whether it should be offered. What belongs to Kerberos, and what only marks an extension, is not looked at. */
+    /** Whether an algorithm may be offered. Kerberos algorithms and extension markers are not evaluated. */
     boolean has(String keyword, String name) {
         return name.startsWith("gss-")
                 || name.startsWith("ext-info-")

@@ -1,18 +1,20 @@
-# Asks sshd what it does for each kind of caller. Arguments: addresses of admin networks, break-glass users, addresses of
-# nobody (blanks between them), and the keywords that matter (with | between them). Given: sections.pl. keys.pl goes on.
+# Queries sshd's effective settings for each type of connection. Arguments: addresses in the admin networks, break-glass
+# users, outside addresses (each list separated by spaces), and the relevant keywords (separated by |). Requires
+# sections.pl; keys.pl runs next.
 #
-# sshd takes ten times as long to start as anything else here: callers that no Match block can tell apart are asked about once.
+# sshd takes ten times as long to start as anything else here, so connections that no Match block distinguishes share
+# one query.
 my ($admins, $glass, $outside, $keywords) = @ARGV;
 # No Match block can change these.
 my $algorithms = "kexalgorithms|ciphers|macs|hostkeyalgorithms";
 installed("sshd") or give_up("sshd is not installed", 127);
 
-# The options that the running daemon was started with outrank its files.
+# The command-line options of the running daemon override its files.
 my ($unit, $unanswered) = output("systemctl", "show", "--timestamp=unix", "-p", "MainPID,ActiveState,ExecMainStartTimestampMonotonic,ExecReload", "ssh.service", "ssh.socket");
 my $socket = $unit =~ s/\n\n(.*)/\n/s ? $1 : "";
 section("socket", $socket =~ /^ActiveState=active$/m ? "yes" : "");
 my ($pid) = $unit =~ /^MainPID=([1-9]\d*)$/m;
-# The listener writes its file of this name each time that it has read its configuration, after a reload too.
+# The listener rewrites this file whenever it loads its configuration, including on a reload.
 my ($listener) = (slurp("/run/sshd.pid") // "") =~ /(\d+)/;
 $pid //= $listener;
 my $options = "";
@@ -31,17 +33,17 @@ for my $i (0 .. $#options) {
 section("options", "@options");
 sub title { my $text = slurp("/proc/$_[0]/cmdline") // ""; $text =~ tr/\0/ /; return $text }
 
-# Another server beside it obeys other files. Containers have their own, and a session waits on no port: ss is asked only where
-# there may be one, since it looks at all files of all processes.
+# A second server has its own configuration. Servers in containers and session processes do not listen on the node. ss
+# runs only if there is a candidate, because it inspects all files of all processes.
 my @others = grep { $_ ne ($pid // "") && title($_) =~ /\[listener\]|dropbear/ } processes("sshd|dropbear");
 if (@others) {
     my ($sockets, $failed) = output("ss", "-ltnpH");
-    give_up("ss cannot list the listening sockets: another sshd could not be seen") if $failed;
+    give_up("ss cannot list the listening sockets, so a second SSH server cannot be detected") if $failed;
     @others = grep { $sockets =~ /,pid=$_,/ } @others;
 }
 section("others", join "", map { "pid $_, " . title($_) . "\n" } @others);
 
-# The lines that matter, in the order in which sshd reads them, with the files that it includes.
+# The relevant lines, in the order in which sshd reads them, including those of included files.
 my (@written, $after_match, $keys_in_match, $quoted_key_files);
 walk($main, 0) or give_up("$main, or a file that it includes, cannot be read");
 section("written", join "\n", map { join "\t", @$_ } @written);
@@ -69,7 +71,7 @@ sub walk {
     push @written, [$file, 0, "end"];
     return 1;
 }
-# Words as sshd splits them: double quotes keep blanks together, # begins a comment.
+# Splits words as sshd does: double quotes preserve spaces, and # starts a comment.
 sub words {
     my ($text) = @_;
     my @words;
@@ -81,7 +83,7 @@ sub words {
     }
     return @words;
 }
-# The files that a path with wildcards means, as glob(3) orders them.
+# The files that match a wildcard path, in the order of glob(3).
 sub files {
     my @found = ("");
     for my $name (split m{/+}, substr($_[0], 1)) {
@@ -108,18 +110,18 @@ sub wild {
     return qr/^$regex\z/s;
 }
 
-# Has the daemon read its files since they were last written? A file that was moved or copied into place may bear an old
-# date, so the time of its last change of any kind counts.
+# Determine whether the daemon has loaded its files since they last changed. A file that was moved or copied into place
+# may have an old mtime, so its ctime counts too.
 my %files = map { $_->[0] => 1 } @written;
 my $changed = join "", map { my @at = stat; @at ? "$at[9] $_\n$at[10] $_\n" : () } sort keys %files, "/etc/ssh/sshd_config.d";
 section("changed", $changed);
 section("loaded", $unit, $unanswered);
 section("read", (stat "/run/sshd.pid")[9]) if $pid && $pid eq ($listener // "");
 
-# Who may knock: peers, ourselves, admin networks, whoever a Match block names, and anybody.
+# The source addresses to test: members, this node, admin networks, addresses in Match blocks, and outside addresses.
 my $me = slurp("/proc/sys/kernel/hostname") // "";
 $me =~ s/[.\n].*//s;
-# Why not all members' addresses are known.
+# Why some members' addresses are unknown.
 my $missing = "";
 my (@peers, @networks, @addresses);
 if (-e "/usr/bin/pmxcfs" && defined(my $corosync = slurp("/etc/corosync/corosync.conf"))) {
@@ -138,14 +140,14 @@ if (-e "/usr/bin/pmxcfs" && defined(my $corosync = slurp("/etc/corosync/corosync
             my ($address) = /"ip": *"([0-9a-fA-F.:]+)"/ or next;
             push @peers, [/^\s*"\Q$me\E":/ ? "SELF" : "PEER", $address];
         }
-        # Migration and replication reach us from the networks that datacenter.cfg names for them.
+        # Migration and replication connect from the networks that datacenter.cfg sets for them.
         if (defined $datacenter) { @networks = $datacenter =~ /^(?:migration|replication):.*network=([0-9a-fA-F.:\/]*)/mg }
         else { $missing = "/etc/pve/datacenter.cfg could not be read" }
     }
 }
 section("networks", "@networks");
-# Files of /etc/pve, an absent one as nothing. Where it hangs, that must not hold up the rest: a process of its own reads them,
-# and is left alone after 4 seconds.
+# Reads files in /etc/pve, treating a missing one as empty. A hung /etc/pve must not block the rest, so a child process
+# reads them and is abandoned after 4 seconds.
 sub patiently {
     my @paths = @_;
     pipe(my $in, my $out) or return;
@@ -175,7 +177,7 @@ for (@peers) {
     my ($kind, $address) = @$_;
     if ($address !~ /^[0-9a-fA-F.:]*$/) {
         my ($found) = (output("getent", "ahosts", $address))[0] =~ /^([0-9a-fA-F.:]+)\s/;
-        if (!defined $found) { $missing = "$address in corosync.conf has no address here"; next }
+        if (!defined $found) { $missing = "$address in corosync.conf does not resolve on this node"; next }
         $address = $found;
     }
     push @addresses, [$kind, $address];
@@ -187,7 +189,7 @@ my ($laddr, $lport) = ($connection[2] // "", $connection[3] // "");
 push @addresses, map { ["ADMIN", $_] } split ' ', $admins;
 my @matches = map { $_->[2] =~ /^match (.*)/s ? $1 : () } @written;
 
-# What sshd does for this caller. Without all of -C, it refuses to speak where a Match block asks for what is missing.
+# The effective settings for one connection. sshd fails if a Match block needs a -C parameter that is missing.
 sub effective {
     my ($user, $host, $address, $to, $port) = @_;
     my $caller = "user=$user,host=$host,addr=$address" . ($to eq "" ? "" : ",laddr=$to") . ($port eq "" ? "" : ",lport=$port");
@@ -199,7 +201,7 @@ my $general = effective("root", "203.0.113.77", "203.0.113.77", $laddr eq "" ? "
 section("algorithms", join "\n", $general =~ /^((?:$algorithms) .*)$/mg);
 my $dns = $general =~ /^usedns yes$/m;
 
-# An address as its numbers, 4 below 256 or 8 below 65536; nothing where it is none.
+# An address as 4 numbers below 256 or 8 below 65536; an empty list if it is not a valid address.
 sub numbers {
     my ($text) = @_;
     if ($text =~ /^\d{1,3}(?:\.\d{1,3}){3}$/) { my @all = split /\./, $text; return (grep { $_ > 255 } @all) ? () : @all }
@@ -210,7 +212,7 @@ sub numbers {
     return map { hex } @$left, (0) x $gap, $right ? @$right : ();
 }
 sub spelled { return @_ == 4 ? join(".", @_) : join(":", map { sprintf "%x", $_ } @_) }
-# The first and the last address of the network around an address.
+# The first and last address of the network that contains an address.
 sub network {
     my ($bits, @numbers) = @_;
     my $width = @numbers == 4 ? 8 : 16;
@@ -223,7 +225,7 @@ sub network {
     }
     return (\@first, \@last);
 }
-# The address one step away; nothing behind the last one.
+# The adjacent address; an empty list at the end of the address space.
 sub neighbour {
     my ($step, @numbers) = @_;
     my $base = @numbers == 4 ? 256 : 65536;
@@ -235,8 +237,8 @@ sub neighbour {
     return;
 }
 
-# From each network its first and last address and their neighbours: whatever part of it another pattern takes away or adds,
-# one of these lies in each part.
+# Samples each network's first and last address and their neighbors. However another pattern divides the network, each
+# part contains one of these.
 sub samples {
     my ($text) = @_;
     my ($address, $bits) = split m{/}, $text, 2;
@@ -260,7 +262,7 @@ sub samples {
         $text =~ s/[*?]/1/g;
         return $text;
     }
-    # A name counts only where sshd looks names up.
+    # A host name matters only if sshd resolves names.
     return unless $dns && $text =~ /^[a-z0-9.*?_-]*[a-z][a-z0-9.*?_-]*$/;
     $text =~ s/[*?]/x/g;
     return "203.0.113.77\@$text";
@@ -277,20 +279,21 @@ push @addresses, map { ["MATCH", $_] } @samples;
 my @users = ("root", "nobody");
 my @locals = ("$laddr/$lport");
 if (@matches) {
-    # A port or an address of ours that a Match block asks for: all that there are.
+    # If a Match block tests the local port or address, try all of them.
     if ("@matches" =~ /local(?:port|address)/i) {
         my %ports = map { s/.*://r => 1 } $general =~ /^(?:port|listenaddress) (\S+)$/mg;
         my @ours = "@matches" =~ /localaddress/i ? (output("ip", "-o", "addr", "show"))[0] =~ /^\d+: (?!lo\b)\S+\s+\S+\s+([0-9a-fA-F.:]+)/mg : $laddr;
         push @ours, "@matches" =~ /localaddress\W+(?:\S*,)?(?:127\.|::1\b)/i ? ("127.0.0.1", "::1") : ();
         @locals = map { my $own = $_; map { "$own/$_" } sort keys %ports ? sort keys %ports : $lport } @ours;
     }
-    # Where a directory has some of them, its answer is needed: the files alone would leave out whom a pattern means.
+    # If a directory service provides accounts, it must be queried: the local files alone would miss users that a
+    # pattern matches.
     my $listed = sub {
         my ($database, $what) = @_;
         my ($rows, $whole) = rows_of($database);
         return $rows if $whole;
         ($rows, my $failed) = output("getent", $database);
-        give_up("the $what cannot be listed: whom a Match block means is not known") if $failed;
+        give_up("the $what cannot be listed, so the Match blocks cannot be evaluated") if $failed;
         return $rows;
     };
     my ($accounts, $groups) = ($listed->("passwd", "users"), $listed->("group", "groups"));
@@ -310,7 +313,7 @@ if (@matches) {
                 }
                 my @meant = grep { $_->[0] =~ /$wanted/ } @groups;
                 if (!@meant && $pattern !~ /[*?]/) {
-                    # Not every source of groups lists them. Exit status 2: there is no such group.
+                    # Not every group source supports enumeration. Exit status 2 means that the group does not exist.
                     my ($row, $status) = output("getent", "group", $pattern);
                     give_up("the group $pattern cannot be looked up") if $status && $status != 2;
                     @meant = [split /:/, $row =~ s/\n.*//sr] unless $status;
@@ -324,7 +327,7 @@ if (@matches) {
     }
     push @users, split(' ', $glass), $few->(4, map { $_->[0] } grep { $_->[2] >= 1000 && $_->[2] < 60000 && ($_->[6] // "") !~ /(?:nologin|false)$/ } @accounts);
 }
-# Only lists of groups ask for it.
+# Needed only for AllowGroups and DenyGroups.
 if ("$options @{[map { $_->[2] } @written]}" =~ /(?:allow|deny)groups/i) { section("root-groups", output("id", "-Gn", "root")) }
 push @addresses, map { ["OUTSIDE", $_] } split ' ', $outside;
 
@@ -334,7 +337,8 @@ section("addresses", join " ", map { "$_->[0]/$_->[1]" } @addresses);
 section("match", @matches ? "yes" : "");
 section("local", "$laddr/$lport");
 
-# What a Match block sees of a caller, one criterion after the other. One that is not understood sees all of him.
+# The criteria by which Match blocks distinguish connections. An unrecognized criterion is assumed to distinguish all of
+# them.
 my @criteria;
 for (@matches) {
     my @words = split ' ', s/=/ /gr;
@@ -356,7 +360,7 @@ sub seen_as {
         $kind eq "all" ? ($user, $address, $own) : listed($kind eq "host" ? lc $value : $value, $kind eq "user" ? $user : $kind eq "host" ? lc $host : $from, $kind eq "address") ? 1 : 0
     } @criteria;
 }
-# Whether a list of patterns has somebody; one with an exclamation mark takes him out, wherever it stands (ssh_config(5)).
+# Whether a value matches a pattern list. A negated pattern excludes it, regardless of its position (ssh_config(5)).
 sub listed {
     my ($list, $who, $networks) = @_;
     my @numbers = $networks ? numbers($who) : ();
@@ -375,7 +379,7 @@ sub listed {
     return $found;
 }
 
-# The answer for each kind of caller that was asked about.
+# The settings for each type of connection that was queried.
 my %said;
 sub answered { my ($caller, $answer) = @_; section("ask $caller", join "\n", $answer =~ /^((?:$keywords) .*)$/mg) }
 my %first;
@@ -386,7 +390,7 @@ sub ask {
     my $kind = seen_as(@_);
     return section("ask $caller", "like $first{$kind}") if defined $first{$kind};
     $first{$kind} = $caller;
-    give_up("more than 800 kinds of callers to ask about") if keys %first > 800;
+    give_up("the Match blocks distinguish more than 800 types of connection") if keys %first > 800;
     my ($from, $host) = split /@/, $address, 2;
     $said{$kind} = $answers{$kind} // effective($user, $host // $from, $from, split(m{/}, $own, 2));
     answered($caller, $said{$kind});
@@ -399,7 +403,7 @@ else {
         my $peers = 0;
         for (@addresses) {
             my ($kind, $address) = @$_;
-            # Root matters from each peer; another user only where the files make a difference.
+            # Root is tested from every member, and other users only where the configuration distinguishes members.
             next if $user ne "root" && $kind eq "PEER" && ++$peers > 3 && !$sample{$address};
             ask($user, $address, $_) for @locals;
         }

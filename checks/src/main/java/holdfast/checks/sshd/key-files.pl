@@ -1,6 +1,6 @@
 # Reads key files as sshd does. Requires sections.pl; keys.pl calls it.
 
-# A path without symbolic links.
+# Resolves the symbolic links in a path.
 sub real_path {
     my ($path) = @_;
     my ($real, $links, @names) = ("", 0, split m{/+}, $path);
@@ -63,8 +63,9 @@ sub trusted {
     return @members ? "@members" eq $name : $primary;
 }
 
-# The ways to read a line as options, key and comment. ssh-keygen decides which one holds a key.
-# It does not get the line itself, because it rejects some that sshd accepts, such as one with two blanks after the options.
+# The possible splits of a line into options, key and comment. ssh-keygen decides which one contains a key.
+# It does not get the line itself, because it rejects some that sshd accepts, such as one with two spaces after the
+# options.
 sub key_candidates {
     my ($line) = @_;
     my $text = $line =~ s/\0.*//sr =~ s/^[ \t]+//r;
@@ -113,7 +114,7 @@ sub line_checksum {
     return $sum;
 }
 
-# The public half of a host key. The .pub file beside it may be out of date.
+# The public half of a host key. The .pub file next to it may be out of date.
 sub public_host_key {
     my ($file) = @_;
     my $text = slurp($file) // return;

@@ -2,7 +2,7 @@
 # Lists the host keys, and the keys that sshd accepts for root, the break-glass users and every account with a shell.
 # Requires effective.pl and key-files.pl. Only fingerprints leave the node.
 
-# A directory service that is down, or a hung /etc/pve, does not respond.
+# Use a short timeout: a directory service that is down, or a hung /etc/pve, does not respond.
 $patience = 4;
 my %glass = map { $_ => 1 } split ' ', $glass;
 my ($rows, $whole) = rows_of("passwd");
@@ -26,7 +26,7 @@ my $wildcards = $general =~ /^sshdauthpath /m;
 sub settings_of {
     my ($user, $address, $own) = @_;
     my $kind = seen_as(@_);
-    give_up("more than 800 kinds of callers to ask about") if keys %said > 800;
+    give_up("the Match blocks distinguish more than 800 types of connection") if keys %said > 800;
     my ($from, $host) = split /@/, $address, 2;
     return @matches ? $said{$kind} //= $answers{$kind} // effective($user, $host // $from, $from, split(m{/}, $own, 2)) : $general;
 }
@@ -45,12 +45,12 @@ sub wanted {
     push @files, $file{"$owner $path"} = { owner => $owner, path => $path, access => \@access, logins => {} } unless $file{"$owner $path"};
     $file{"$owner $path"}{logins}{$login} = 1 if $login;
 }
-# $login is "USER/ADDRESS" where the answer is for a break-glass login.
+# $login is "USER/ADDRESS" if the settings are for a break-glass login.
 sub want_files {
     my ($user, $answer, $login) = @_;
     my ($uid, $gid, $home) = (split /:/, $rows{$user}, -1)[2, 3, 5];
     my @names = map { split ' ' } setting($answer, "authorizedkeysfile");
-    # sshd -T does not quote names that contain blanks.
+    # sshd -T does not quote names that contain spaces.
     @names = map { my $first = $_; map { "@names[$first .. $_]" } $first .. $#names } 0 .. $#names if $quoted_key_files;
     wanted($user, expanded($_, $user), $login, $home, $uid, $gid, $answer =~ /^strictmodes yes$/m ? 1 : 0) for grep { $_ ne "none" } @names;
     wanted("*", $_, $login, $_, 0, 0, 0) for setting($answer, "trustedusercakeys");
@@ -74,7 +74,7 @@ for my $user (@people) {
         my @revoked = map { "revokedkeyschanged " . ((stat)[10] // 0) } setting($answer, "revokedkeys");
         section("login $user @$origin", join "\n", $answer =~ /^((?:$login_keywords) .*)$/mg, @programs, @revoked, map { "principals $_" } principals($user, $answer));
     }
-    # Unless a Match block can change the files, one caller stands for all.
+    # Unless a Match block can change the files, one connection represents all.
     my @callers = $keys_in_match ? map { my $address = $_->[1]; map { [$address, $_] } @locals } @addresses : [$addresses[0][1], $locals[0]];
     my %done;
     want_files($user, $_, "") for grep { !$done{$_}++ } map { settings_of($user, @$_) } @callers;
@@ -127,8 +127,8 @@ $prints{$3} = "$1\t$2\t$4" while $answer =~ /^(\d+) (SHA256:\S+) (\d+) \((\S+)\)
 my $rest = $answer =~ s/^\d+ SHA256:\S+ \d+ \(\S+\)\n|^\(stdin\) is not a public key file\.\s*//mgr;
 section("fingerprints", $rest, $rest ne "" || ($failed && $answer !~ /is not a public key file/) ? 1 : 0);
 sub fingerprints {
-    pipe(my $in, my $out) or die "no pipe: $!\n";
-    my $writer = fork() // die "no process: $!\n";
+    pipe(my $in, my $out) or die "cannot create a pipe: $!\n";
+    my $writer = fork() // die "cannot fork: $!\n";
     if (!$writer) { close($in); print {$out} map { "$blobs[$_] $_\n" } 0 .. $#blobs; exit 0 }
     close($out);
     open(STDIN, "<&", $in);

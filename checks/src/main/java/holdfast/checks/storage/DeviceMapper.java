@@ -14,7 +14,12 @@ final class DeviceMapper {
     private static final String REPAIR =
             "add a new disk to the volume group, then repair the volume: lvconvert --repair VG/LV";
 
-    /** @param status matches the start of the target's name and status */
+    /**
+     * A status that indicates a fault.
+     *
+     * @param key the fingerprint key
+     * @param status matches the start of the target's name and status
+     */
     private record Rule(String key, Pattern status, Severity severity, String text, List<String> advice) {
         Rule(String key, String status, Severity severity, String text, String... advice) {
             this(key, Pattern.compile(status), severity, text, List.of(advice));
@@ -27,44 +32,44 @@ final class DeviceMapper {
                     "thin-pool-failed",
                     "thin-pool (?:Fail|Error|.* (?:ro|out_of_data_space|needs_check)\\b)",
                     Severity.CRITICAL,
-                    "the thin pool %s accepts no new data",
+                    "thin pool %s no longer accepts writes",
                     INSPECT),
             new Rule(
                     "volume-failed",
                     "error$|\\S+ (?:Fail|Error)$|striped .* A*D[AD]*$|cache .* (?:ro|needs_check)\\b|writecache -?[1-9]",
                     Severity.CRITICAL,
-                    "the volume %s has failed",
+                    "volume %s has failed",
                     INSPECT),
             new Rule(
                     "volume-degraded",
                     "raid \\S+ \\d+ [Aa]*[D-]|raid .* D$|mirror .* 1 A*[DFSRU]|mirror .* disk \\S+ [DF]$",
                     Severity.HIGH,
-                    "a device of the volume %s has failed or is missing",
+                    "a device of volume %s has failed or is missing",
                     INSPECT,
                     REPAIR),
             new Rule(
                     "volume-not-in-sync",
                     "raid \\S+ \\d+ A*a|mirror .* (\\d+)/(?!\\1 )\\d+ ",
                     Severity.MEDIUM,
-                    "the devices of the volume %s are not in sync",
+                    "the devices of volume %s are not in sync",
                     INSPECT),
             new Rule(
                     "path-failed",
                     "multipath .* \\d+:\\d+ F ",
                     Severity.MEDIUM,
-                    "a path of the multipath device %s has failed",
+                    "a path of multipath device %s has failed",
                     "show the paths: multipath -ll"),
             new Rule(
                     "snapshot-invalid",
                     "snapshot(?:-merge)? (?:Invalid|Overflow|Merge failed)",
                     Severity.MEDIUM,
-                    "the snapshot %s is invalid",
+                    "snapshot %s is invalid",
                     INSPECT),
             new Rule(
                     "checksum-errors",
                     "integrity [1-9]|verity C",
                     Severity.MEDIUM,
-                    "the volume %s has checksum errors",
+                    "volume %s has checksum errors",
                     INSPECT));
 
     private static final Pattern HEALTHY = Pattern.compile(
@@ -125,7 +130,7 @@ final class DeviceMapper {
             health.fault(
                     FaultId.of("thin-pool-full", name, part),
                     percent >= Health.CRITICALLY_FULL ? Severity.CRITICAL : Severity.HIGH,
-                    "the thin pool %s has %s %% of its %s in use: guests stop writing at 100"
+                    "thin pool %s has used %s%% of its %s space: guests can no longer write once it is full"
                             .formatted(name, percent, part),
                     "show the usage: lvs -a -o name,size,data_percent,metadata_percent",
                     "extend the pool: lvextend %s VG/POOL".formatted(option));

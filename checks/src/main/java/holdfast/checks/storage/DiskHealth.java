@@ -18,19 +18,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The SMART status of disks and the status of ZFS pools. These queries are slow, so a result without faults is cached for the day.
+ * The SMART status of disks and the status of ZFS pools. These queries are slow, so a result without faults is cached
+ * for the day.
  *
  * @param healthy the number of disks that passed their self-assessment
- * @param silent the number of disks without one: asleep, virtual, or behind a controller
+ * @param silent the number of disks that reported none: asleep, virtual, or behind a controller
  * @param pools the ZFS pools whose usage is known
- * @param zfs kept apart from {@code smart}, because a container ignores its host's pools
+ * @param zfs separate from {@code smart}, because a container ignores its host's pools
  */
 record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Health zfs) implements Partial {
 
     /** The bits of smartctl's exit status for a failing disk and for attributes below their thresholds. */
     private static final int FAILING = 8 | 16;
 
-    /** Those for a disk that did not respond. */
+    /** The bits for a disk that did not respond. */
     private static final int SILENT = 1 | 2 | 4;
 
     /** The highest exit status of {@code smartctl -H}. */
@@ -83,9 +84,9 @@ record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Hea
                 smart.fault(
                         FaultId.of("smart-failing", disk.group(1)),
                         Severity.HIGH,
-                        "the disk %s expects to fail soon".formatted(Clean.line(disk.group(1), 20)),
-                        "show its SMART data: smartctl -a " + Shell.word("/dev/" + disk.group(1)),
-                        "back up its data, then replace it");
+                        "SMART predicts that disk %s will fail soon".formatted(Clean.line(disk.group(1), 20)),
+                        "show the disk's SMART data: smartctl -a " + Shell.word("/dev/" + disk.group(1)),
+                        "back up the disk's data, then replace the disk");
             } else if ((status & SILENT) != 0) {
                 silent++;
             } else {
@@ -101,7 +102,7 @@ record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Hea
                 pools.add(pool.group(1));
                 zfs.usage(
                         FaultId.of("pool-full", pool.group(1)),
-                        "the pool " + Clean.line(pool.group(1), 60),
+                        "ZFS pool " + Clean.line(pool.group(1), 60),
                         Integer.parseInt(pool.group(2)),
                         "show what uses the space: zfs list -o space -r " + Shell.word(pool.group(1)));
             } else if (!line.equals("no pools available")) {
@@ -124,7 +125,7 @@ record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Hea
             String pool = Clean.line(block.lines().findFirst().orElse("").strip(), 60);
             Matcher status = STATUS.matcher(block);
             boolean hasStatus = status.find();
-            String problem = hasStatus ? status.group(1).replaceAll("\\s+", " ") : "no reason is given";
+            String problem = hasStatus ? status.group(1).replaceAll("\\s+", " ") : "no reason reported";
             if (HARMLESS.matcher(problem).matches()) {
                 Matcher errors = ERRORS.matcher(block);
                 if (!errors.find()) {
@@ -140,7 +141,7 @@ record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Hea
             health.fault(
                     FaultId.of("pool-problem", pool, condition),
                     Severity.MEDIUM,
-                    "ZFS reports a problem with the pool %s: %s".formatted(pool, Clean.line(problem, 200)),
+                    "ZFS reports a problem with pool %s: %s".formatted(pool, Clean.line(problem, 200)),
                     "show the details: zpool status -v");
         }
     }

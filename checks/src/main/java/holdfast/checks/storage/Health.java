@@ -15,10 +15,10 @@ import java.util.function.Consumer;
 /** Collects what the parsers of one probe find. It is not changed after parsing. */
 final class Health implements Partial {
 
-    /** From this percentage on, a pool or file system counts as full. */
+    /** The percentage at which a pool or file system counts as full. */
     static final int FULL = 90;
 
-    /** From this percentage on, the severity is raised. */
+    /** The percentage at which the severity is raised. */
     static final int CRITICALLY_FULL = 97;
 
     record Fault(FaultId id, Severity severity, String text, List<String> advice) {}
@@ -30,13 +30,13 @@ final class Health implements Partial {
         faults.add(new Fault(id, severity, text, List.of(advice)));
     }
 
-    /** A fault if {@code percent} counts as full. */
+    /** Records a fault if {@code percent} counts as full. */
     void usage(FaultId id, String subject, long percent, String advice) {
         if (percent >= FULL) {
             fault(
                     id,
                     percent >= CRITICALLY_FULL ? Severity.HIGH : Severity.MEDIUM,
-                    "%s is %s %% full".formatted(subject, percent),
+                    "%s is %s%% full".formatted(subject, percent),
                     advice);
         }
     }
@@ -45,7 +45,10 @@ final class Health implements Partial {
         unrecognized.add(source + ": " + line.strip());
     }
 
-    /** The text of a section; empty if it is absent or failed. A failure is recorded, so that it hides no other section's fault. */
+    /**
+     * Returns the text of a section; empty if it is absent or failed. A failure is recorded, so that it does not hide
+     * another section's fault.
+     */
     Optional<String> text(Sections sections, String name) {
         return switch (sections.file(name)) {
             case Reading.Known<Optional<String>>(var text) -> text;

@@ -54,11 +54,11 @@ final class MdStat {
 
     private static void array(Matcher head, String block, Health health) {
         String level = head.group(3) == null ? "" : head.group(3);
-        String array = "the array " + Clean.line(head.group(1), 40)
+        String array = "RAID array " + Clean.line(head.group(1), 40)
                 + (level.isEmpty() ? "" : " (%s)".formatted(Clean.line(level, 20)));
         String device = Shell.word("/dev/" + head.group(1));
-        String inspect = "show its disks: mdadm --detail " + device;
-        String wait = "wait for it to finish before you remove a disk or reboot: cat /proc/mdstat";
+        String inspect = "show the array's disks: mdadm --detail " + device;
+        String wait = "wait for the synchronization to finish before you remove a disk or reboot: cat /proc/mdstat";
         Matcher disks = DISKS.matcher(block);
         boolean hasCount = disks.find();
         Matcher progress = PROGRESS.matcher(block);
@@ -69,7 +69,7 @@ final class MdStat {
             health.fault(FaultId.of("array-inactive", device, level), Severity.HIGH, array + " is inactive", inspect);
         } else if (hasCount
                 && (!disks.group(1).equals(disks.group(2)) || disks.group().contains("_"))) {
-            String degraded = "%s has %s of %s disks".formatted(array, disks.group(2), disks.group(1));
+            String degraded = "%s has only %s of %s disks".formatted(array, disks.group(2), disks.group(1));
             if (done.isEmpty()) {
                 health.fault(
                         FaultId.of("array-degraded", device, level, disks.group()),

@@ -20,9 +20,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/** No array has lost a disk, no disk predicts its failure, and no storage is full. Ceph is not examined. */
+/** Checks that no array has lost a disk, no disk predicts its failure, and no storage is full. Ceph is not examined. */
 @CheckInfo(
-        title = "Local disks, RAID arrays and file systems report no fault and have free space",
+        title = "Local disks, RAID arrays and file systems report no faults and have free space",
         problem = "A disk, array, pool or storage is failing, degraded or full",
         severity = Severity.HIGH,
         proxmoxOnly = false,
@@ -68,9 +68,9 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
             case Reading.Known<DiskHealth>(var disks) ->
                 state.isContainer() || Set.copyOf(disks.pools()).equals(Set.copyOf(state.pools()))
                         ? pass(
-                                "%s; local file systems are less than %d %% full (Ceph is not checked)",
+                                "%s; local file systems are less than %d%% full (Ceph is not checked)",
                                 summary(state, disks), Health.FULL)
-                        : unknown("zpool list and the kernel show different pools");
+                        : unknown("zpool list and the kernel report different ZFS pools");
         };
     }
 
@@ -79,7 +79,7 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
                         fail("%s%s", faults.getFirst().text(), Plural.moreClauses(faults.size(), 1)),
                         faults.stream().map(Fault::id))
                 .severity(faults.getFirst().severity())
-                .expected("no failed or missing disk, and less than %d %% in use".formatted(Health.FULL))
+                .expected("no failed or missing disk, and less than %d%% in use".formatted(Health.FULL))
                 .actual(Plural.count(faults.size(), "fault"))
                 .evidence(faults.stream().map(Fault::text).toList())
                 .remedy(Remedy.refused(
@@ -108,6 +108,6 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
                                         .formatted(
                                                 disks.healthy(),
                                                 disks.healthy() + disks.silent(),
-                                                disks.silent() == 0 ? "" : ", the others report none"));
+                                                disks.silent() == 0 ? "" : ", and the others report no status"));
     }
 }

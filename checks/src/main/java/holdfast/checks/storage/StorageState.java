@@ -81,7 +81,7 @@ record StorageState(boolean isContainer, int arrays, List<String> pools, List<St
             health.fault(
                     FaultId.of("pool-state", pool.group(1), pool.group(2)),
                     pool.group(2).equals("DEGRADED") ? Severity.HIGH : Severity.CRITICAL,
-                    "the pool %s is %s".formatted(Clean.line(pool.group(1), 60), pool.group(2)),
+                    "ZFS pool %s is %s".formatted(Clean.line(pool.group(1), 60), pool.group(2)),
                     "show the failed disk: zpool status " + word,
                     "if the node boots from that disk, copy the partition table first and use the third partition as NEW: sgdisk /dev/HEALTHY -R /dev/NEW && sgdisk -G /dev/NEW",
                     "replace the disk: zpool replace %s OLD NEW".formatted(word),
@@ -98,8 +98,8 @@ record StorageState(boolean isContainer, int arrays, List<String> pools, List<St
         health.fault(
                 FaultId.of("btrfs-device-missing", uuid),
                 Severity.HIGH,
-                "a device of the btrfs file system %s is missing".formatted(Clean.line(uuid, 40)),
-                "show its devices: btrfs filesystem show " + Shell.word(uuid),
+                "a device of btrfs file system %s is missing".formatted(Clean.line(uuid, 40)),
+                "show the file system's devices: btrfs filesystem show " + Shell.word(uuid),
                 "replace the device: btrfs replace start");
     }
 
@@ -137,9 +137,9 @@ record StorageState(boolean isContainer, int arrays, List<String> pools, List<St
         } else if (row.group(2) != null) {
             health.usage(
                     FaultId.of("storage-full", row.group(1)),
-                    "the storage " + Clean.line(row.group(1), 60),
+                    "storage " + Clean.line(row.group(1), 60),
                     Health.percent(row.group(3), row.group(2)),
-                    "list its volumes: pvesm list " + Shell.word(row.group(1)));
+                    "list the storage's volumes: pvesm list " + Shell.word(row.group(1)));
         }
     }
 }

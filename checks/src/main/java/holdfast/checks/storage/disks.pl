@@ -1,4 +1,4 @@
-# The SMART status of disks and the status of ZFS pools. Given: sections.pl.
+# Reads the SMART status of disks and the status of ZFS pools. Requires sections.pl.
 $patience = 8;
 sub entries { opendir(my $all, $_[0]) or return; return grep { !/^\./ } sort readdir $all }
 my @disks = -e "/run/systemd/container" ? () : grep { /^(?:sd[a-z]+|nvme\d+n\d+)$/ } entries("/sys/block");

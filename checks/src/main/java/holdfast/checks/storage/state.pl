@@ -1,4 +1,4 @@
-# The state of arrays, pools, file systems and storages. Given: sections.pl, etc-pve.pl.
+# Reads the state of arrays, pools, file systems and storages. Requires sections.pl and etc-pve.pl.
 $patience = 3;
 sub entries { opendir(my $all, $_[0]) or return; return grep { !/^\./ } sort readdir $all }
 sub value { return (slurp($_[0]) // give_up("$_[0]: $!")) =~ s/\s+$//r }

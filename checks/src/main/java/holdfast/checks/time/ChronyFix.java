@@ -12,15 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The one way to a synchronised clock: chrony, alone, with the policy's servers where it follows no other. */
+/**
+ * The fix that makes chrony the only time daemon, and adds the policy's servers if chrony is not synchronized to
+ * another source.
+ */
 public final class ChronyFix {
 
-    /** chronyd reads it as its own user, after it has given up root. */
+    /** chronyd reads this file as its own user, after dropping root privileges. */
     public static final String FILE = TimeState.SOURCES + "/holdfast.sources";
 
     private static final String CHRONY = "chrony.service";
 
-    /** One question each two seconds at first (iburst); a slow or distant server needs more than one burst. */
+    /** With iburst, chrony initially polls every two seconds. A slow or distant server needs more than one burst. */
     private static final Duration SETTLE = Duration.ofMinutes(3);
 
     private static final Duration SERVICE = Duration.ofSeconds(40);
@@ -28,20 +31,20 @@ public final class ChronyFix {
     /** Two packages at most, from a mirror that may be slow. */
     private static final Duration INSTALL = Duration.ofMinutes(3);
 
-    /** The others: at most one of them is installed, since their packages conflict. */
+    /** The other time daemons. At most one of them is installed, because their packages conflict. */
     private static final List<String> OTHERS = List.of("systemd-timesyncd", "ntpsec", "ntp", "openntpd");
 
     private static final String APT = "apt-get -qq -o DPkg::Lock::Timeout=60 -o Dpkg::Options::=--force-confold";
 
     /**
-     * Debian's configuration lets chrony step the clock in its first three updates, and HA and Ceph take a step on a
-     * member for a fault: there it may only slew (chronyc(1) makestep, no updates).
+     * Debian's configuration lets chrony step the clock in its first three updates. HA and Ceph treat a step as a
+     * fault, so on a member chrony may only slew (chronyc(1) makestep, no updates).
      */
     private static final String SLEW = "{ [ ! -e /etc/corosync/corosync.conf ] || chronyc makestep 1 0 >/dev/null; }";
 
     /**
-     * Simulated first: whatever else apt would remove for it stops the fix. An update that fails does not: one
-     * repository without a subscription is enough for that, and Debian's own are read all the same.
+     * Simulates the installation first, and stops if apt would remove any other package. A failed update does not stop
+     * the fix: one repository without a subscription causes that, and Debian's repositories are still read.
      */
     private static final String INSTALL_COMMAND = """
             export LC_ALL=C DEBIAN_FRONTEND=noninteractive
@@ -52,7 +55,7 @@ public final class ChronyFix {
             systemctl unmask -q chrony.service && systemctl enable -q chrony.service && systemctl start chrony.service && @SLEW@""".replace("@APT@", APT).replace("@SLEW@", SLEW);
 
     /**
-     * The values of the template.
+     * The model of the sources template.
      *
      * @param servers host names or addresses, at least one
      */
@@ -76,7 +79,7 @@ public final class ChronyFix {
         for (String server : policy.time().servers()) {
             if (!Names.isHost(server)) {
                 return Remedy.refused(
-                        "time.servers holds '%s', which is neither a host name nor an address".formatted(server),
+                        "time.servers contains '%s', which is not a valid host name or address".formatted(server),
                         "correct time.servers in the policy");
             }
         }
@@ -93,7 +96,7 @@ public final class ChronyFix {
             install();
         }
         notes.add(
-                "on a cluster's member chrony slews, at most 5 seconds a minute: a clock that is more than 15 seconds off is not there in time, and the fix is taken back");
+                "on a cluster member, chrony slews the clock by at most 5 seconds per minute: if the offset exceeds 15 seconds, the fix times out and is rolled back");
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new)).settlingWithin(SETTLE);
         for (String note : notes) {
             steps = steps.noting("%s", note);
@@ -101,27 +104,27 @@ public final class ChronyFix {
         return steps;
     }
 
-    /** chrony is there: the others stop, it runs, and it gets servers where it follows none. */
+    /** For an installed chrony: stops the other daemons, starts chrony, and adds servers if it has no source. */
     private Optional<Remedy> keepAlone() {
         ServiceUnit chrony = facts.units().getOrDefault("chrony", new ServiceUnit(CHRONY, "", "", "", false));
         boolean runs = facts.active().contains("chrony");
         if (runs && !follows() && servers.isEmpty()) {
             return Optional.of(Remedy.refused(
-                    "chrony runs and cannot reach or trust its sources, and the policy names no others",
-                    "name servers in the policy, such as: time: { servers: [ntp.example.com] }",
-                    "or open UDP 123 to the sources that it has: chronyc -n sources"));
+                    "chrony is running but cannot reach or trust its sources, and the policy lists no others",
+                    "list NTP servers in the policy, for example: time: { servers: [ntp.example.com] }",
+                    "or allow UDP port 123 to the current sources: chronyc -n sources"));
         }
         if (!follows() && !servers.isEmpty()) {
             switch (facts.chrony().readsSources()) {
                 case Reading.Unknown<Boolean>(var why) -> {
                     return Optional.of(Remedy.refused(
-                            "chronyd does not accept its own configuration: " + why,
-                            "mend the line that it names: chronyd -p"));
+                            "chronyd rejects its configuration: " + why,
+                            "fix the line that this command reports: chronyd -p"));
                 }
                 case Reading.Known<Boolean>(var reads)
                 when !reads && runs -> {
                     return Optional.of(Remedy.refused(
-                            "chrony's configuration does not read %s, so a file there would change nothing"
+                            "the chrony configuration does not include %s, so a file there would have no effect"
                                     .formatted(TimeState.SOURCES),
                             "add the line 'sourcedir %s' to /etc/chrony/chrony.conf".formatted(TimeState.SOURCES),
                             "systemctl restart chrony"));
@@ -129,7 +132,7 @@ public final class ChronyFix {
                 case Reading.Known<Boolean>(var reads)
                 when !reads ->
                     notes.add(
-                            "chrony's configuration does not read %s: it starts with its own sources, without time.servers"
+                            "the chrony configuration does not include %s, so chrony starts with its existing sources and without time.servers"
                                     .formatted(TimeState.SOURCES));
                 case Reading.Known<Boolean>(var reads) -> sources(runs);
             }
@@ -153,7 +156,7 @@ public final class ChronyFix {
         return Optional.empty();
     }
 
-    /** chronyd answers "200 OK" to a file that it cannot use, so the file is tried alone before. */
+    /** chronyd responds with "200 OK" even for a file that it cannot use, so the file is validated separately first. */
     private void sources(boolean runs) {
         changes.add(new Change.WriteFile(
                 FILE,
@@ -161,47 +164,47 @@ public final class ChronyFix {
                 new Sources(servers.stream().map(HostName::new).toList())));
         changes.add(
                 new Change.Validate("chronyd -p -f %s >/dev/null".formatted(FILE), "the new time sources").byHand(""));
-        changes.add(new Change.Validate("chronyd -p >/dev/null", "chrony's configuration as a whole"));
+        changes.add(new Change.Validate("chronyd -p >/dev/null", "the complete chrony configuration"));
         if (runs) {
-            changes.add(new Change.Reload(SLEW + " && chronyc reload sources", "let chrony read its sources anew")
+            changes.add(new Change.Reload(SLEW + " && chronyc reload sources", "reload the chrony sources")
                     .byHand("chronyc reload sources"));
         }
     }
 
-    /** Debian's package enables and starts the service, and apt removes the daemon that it conflicts with. */
+    /** Debian's package enables and starts the service, and apt removes the conflicting daemon. */
     private void install() {
         List<String> replaced = OTHERS.stream()
                 .filter(name -> "installed".equals(facts.chrony().packages().get(name)))
                 .toList();
         if (!servers.isEmpty()) {
-            // A directory that does not exist yet: the package adopts it.
+            // The directory does not exist yet, and the package adopts it.
             changes.add(new Change.WriteFile(
                     FILE,
                     "time/holdfast.sources",
                     new Sources(servers.stream().map(HostName::new).toList())));
         } else {
             notes.add(
-                    "the policy names no time.servers: chrony starts with Debian's pool, which needs UDP 123 to the internet");
+                    "the policy sets no time.servers, so chrony uses Debian's NTP pool, which requires UDP port 123 to the internet");
         }
         changes.add(new Change.Run(
                         INSTALL_COMMAND,
                         replaced.isEmpty()
                                 ? "install chrony"
-                                : "install chrony in the place of " + String.join(", ", replaced),
+                                : "install chrony, replacing " + String.join(", ", replaced),
                         uninstall(replaced),
                         List.of(),
                         INSTALL)
                 .byHand("apt install chrony"));
-        notes.add("packages come from the node's own sources; nothing but a time daemon may be removed");
+        notes.add("packages are installed from the node's repositories, and only another time daemon may be removed");
         if (!replaced.isEmpty()) {
-            notes.add("an undo installs %s again, from the same sources".formatted(String.join(", ", replaced)));
+            notes.add("undo reinstalls %s from the same repositories".formatted(String.join(", ", replaced)));
         }
     }
 
     private String uninstall(List<String> replaced) {
-        // What was there before the installation stays: the configuration of a chrony that was removed once.
+        // Preserve what existed before the installation: the configuration of a previously removed chrony.
         boolean left = "config-files".equals(facts.chrony().packages().get("chrony"));
-        // An installation that was cut off in the middle is ended first: apt does nothing before that.
+        // Complete an interrupted installation first, because apt does nothing until then.
         StringBuilder undo = new StringBuilder(
                 "export LC_ALL=C DEBIAN_FRONTEND=noninteractive; dpkg --force-confold --configure -a && ");
         if (replaced.isEmpty()) {

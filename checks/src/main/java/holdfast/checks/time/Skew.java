@@ -20,15 +20,15 @@ import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 
-/** The members of a cluster agree on the time, measured against one clock: the controller's. */
+/** Checks that the members of a cluster agree on the time, measured against the controller's clock. */
 @CheckInfo(
-        title = "The members' clocks agree",
-        problem = "The members' clocks differ",
+        title = "The clocks of the cluster members agree",
+        problem = "Clock skew between cluster members",
         severity = Severity.HIGH,
         tags = {"cluster"},
         references = {
             "Proxmox VE Administration Guide, Cluster Manager, Requirements",
-            "pve-ha-manager: time stamps more than 2 s ahead count as drift",
+            "pve-ha-manager: timestamps more than 2 s ahead count as drift",
             "Ceph mon_clock_drift_allowed, 0.05 s"
         })
 public final class Skew implements Check.OfCluster<ClockOffset> {
@@ -60,12 +60,12 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
             }
         }
         if (members.size() == 1) {
-            return notApplicable("only one member of this cluster was scanned: there is nothing to compare with");
+            return notApplicable("only one member of this cluster was scanned, so there is nothing to compare");
         }
         if (measured.size() < 2) {
-            return unknown("fewer than two members' clocks could be read");
+            return unknown("the clocks of fewer than two members could be read");
         }
-        // Each clock lies within its doubt. What proves a difference is the pair whose ranges are farthest apart.
+        // Each clock is within its uncertainty range. The pair whose ranges are farthest apart gives the minimum skew.
         Measured slow = measured.stream()
                 .min(Comparator.comparingDouble(Measured::latest))
                 .orElseThrow();
@@ -82,7 +82,7 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
         if (fast.earliest() - slow.latest() > limit) {
             double apart = fast.clock().millis() - slow.clock().millis();
             return fail(
-                            "the clocks of %s and %s are %s, more than %d ms",
+                            "the clocks of %s and %s are %s, which exceeds the limit of %d ms",
                             slow.node(),
                             fast.node(),
                             "%.0f ms apart (measured to ±%.0f ms)"
@@ -97,7 +97,7 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
                     .expected("at most %d ms".formatted(limit))
                     .actual("%.0f ms".formatted(apart))
                     .evidence(measured.stream()
-                            .map(one -> "%s: %s against this machine"
+                            .map(one -> "%s: %s relative to this machine"
                                     .formatted(
                                             one.node(),
                                             "%+.0f ms ± %.0f ms"
@@ -105,23 +105,28 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
                                                             one.clock().millis(),
                                                             one.clock().uncertaintyMillis())))
                             .toList())
-                    .remedy(Remedy.refused(
-                            "no command brings clocks together without a step, and HA and Ceph take a step for a fault",
-                            "let 'holdfast fix' mend time.synchronized on %s and %s, with the same time.servers for all members"
-                                    .formatted(slow.node(), fast.node()),
-                            "let chrony slew, never step a running member, and scan again"));
+                    .remedy(
+                            Remedy.refused(
+                                    "aligning the clocks immediately requires a time step, which HA and Ceph treat as a fault",
+                                    "fix time.synchronized on %s and %s, with the same time.servers for all members: holdfast fix --checks time.synchronized"
+                                            .formatted(slow.node(), fast.node()),
+                                    "wait for chrony to slew the clocks, then scan again; never step the clock of a running member"));
         }
         if (most > limit && doubt <= limit) {
             return unknown(
-                    "the clocks seem %s ms apart, but the measurement is only good to ±%s ms: the way there is slow",
+                    "the clocks appear to be %s ms apart, but network latency limits the accuracy to ±%s ms",
                     "%.0f".formatted(skew), "%.0f".formatted(doubt));
         }
         if (doubt > limit) {
-            return unknown("the way to the nodes is too slow to measure %d ms: ±%s ms", limit, "%.0f".formatted(doubt));
+            return unknown(
+                    "network latency is too high to measure a clock skew of %d ms: the accuracy is ±%s ms",
+                    limit, "%.0f".formatted(doubt));
         }
         if (!unread.isEmpty()) {
-            return unknown("the clock of %s could not be read; the others agree", String.join(", ", unread));
+            return unknown("the clock of %s could not be read; the other clocks agree", String.join(", ", unread));
         }
-        return pass("%d members agree to %s", measured.size(), "%.0f ms (±%.0f ms)".formatted(skew, doubt));
+        return pass(
+                "the clocks of %d members agree to within %s",
+                measured.size(), "%.0f ms (±%.0f ms)".formatted(skew, doubt));
     }
 }

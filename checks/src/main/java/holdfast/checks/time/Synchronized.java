@@ -14,10 +14,13 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import java.util.List;
 
-/** Exactly one time daemon runs, follows a real source, and is within the policy's offset of it. */
+/**
+ * Checks that exactly one time daemon runs, is synchronized to a real source, and is within the policy's maximum
+ * offset.
+ */
 @CheckInfo(
-        title = "The clock follows a time source",
-        problem = "The clock is not synchronised as it should be",
+        title = "The clock is synchronized to a time source",
+        problem = "The clock is not properly synchronized",
         severity = Severity.MEDIUM,
         proxmoxOnly = false,
         tags = {"cis"},
@@ -39,17 +42,16 @@ public final class Synchronized implements Check.OfNode<TimeState> {
                 .map(entry -> entry.getKey() + ": " + words(entry.getValue()))
                 .sorted()
                 .toList();
-        String wanted = "one time daemon, synchronised within %d ms"
+        String wanted = "one time daemon, synchronized to within %d ms"
                 .formatted(policy.time().maxOffsetMs());
         if (!facts.strays().isEmpty()) {
             String stray = String.join(", ", facts.strays());
             return fail(
-                            "%s runs outside of any service%s",
+                            "%s is running outside its systemd service%s",
                             stray,
                             facts.active().isEmpty()
-                                    ? ", and is gone after the next boot"
-                                    : " beside %s: both pull at the same clock"
-                                            .formatted(String.join(" and ", facts.active())))
+                                    ? " and will not start at the next boot"
+                                    : " and conflicts with %s".formatted(String.join(" and ", facts.active())))
                     .comparedOn(
                             "unmanaged-daemon",
                             facts.strays().stream()
@@ -60,13 +62,13 @@ public final class Synchronized implements Check.OfNode<TimeState> {
                     .actual(stray)
                     .evidence(evidence)
                     .remedy(Remedy.refused(
-                            "whoever started %s may have had a reason".formatted(stray),
-                            "find out who did, by the process's number: systemctl status NUMBER",
-                            "stop it there; one daemon alone keeps the time, as a service"));
+                            "%s may have been started intentionally".formatted(stray),
+                            "find out what started the process: systemctl status PID",
+                            "stop the process, and run a single time daemon as a systemd service"));
         }
         if (facts.active().isEmpty()) {
             boolean masked = facts.masked().contains("chrony");
-            return fail("no time daemon runs%s", masked ? ": chrony.service is masked" : "")
+            return fail("no time daemon is running%s", masked ? ": chrony.service is masked" : "")
                     .comparedOn(masked ? "chrony-masked" : "no-daemon")
                     .expected(wanted)
                     .actual("chrony, systemd-timesyncd, ntpsec and openntpd are all inactive")
@@ -74,7 +76,7 @@ public final class Synchronized implements Check.OfNode<TimeState> {
         }
         if (facts.active().size() > 1) {
             return fail(
-                            "%d time daemons run at once and pull at the same clock: %s",
+                            "%d conflicting time daemons are running: %s",
                             facts.active().size(), String.join(", ", facts.active()))
                     .comparedOn("several-daemons", facts.active())
                     .expected(wanted)
@@ -85,8 +87,9 @@ public final class Synchronized implements Check.OfNode<TimeState> {
         String daemon = facts.active().get(0);
         Reading<TimeState.Answer> reading = facts.answers().get(daemon);
         return switch (reading) {
-            case null -> unknown("%s was not asked", daemon);
-            case Reading.Unknown<TimeState.Answer>(var why) -> unknown("%s runs but does not answer: %s", daemon, why);
+            case null -> unknown("%s was not queried", daemon);
+            case Reading.Unknown<TimeState.Answer>(var why) ->
+                unknown("%s is running but did not respond: %s", daemon, why);
             case Reading.Known<TimeState.Answer>(var answer) -> judge(daemon, answer, facts, wanted, evidence, policy);
         };
     }
@@ -102,7 +105,7 @@ public final class Synchronized implements Check.OfNode<TimeState> {
                                 answer.offsetMillis().isPresent()
                                         ? "%.3f ms"
                                                 .formatted(answer.offsetMillis().getAsDouble())
-                                        : "not told");
+                                        : "not reported");
         };
     }
 
@@ -114,7 +117,7 @@ public final class Synchronized implements Check.OfNode<TimeState> {
             List<String> evidence,
             Policy policy) {
         if (!answer.synchronised()) {
-            return fail("the clock is not synchronised: %s", answer.detail())
+            return fail("the clock is not synchronized: %s", answer.detail())
                     .comparedOn(answer.state(), daemon)
                     .comparedOn("source", answer.source())
                     .expected(wanted)
@@ -125,7 +128,7 @@ public final class Synchronized implements Check.OfNode<TimeState> {
         if (answer.offsetMillis().isPresent()
                 && answer.offsetMillis().getAsDouble() > policy.time().maxOffsetMs()) {
             return fail(
-                            "the clock is %s ms from %s, more than %d ms",
+                            "the clock is %s ms off from %s, which exceeds the limit of %d ms",
                             "%.1f".formatted(answer.offsetMillis().getAsDouble()),
                             answer.source(),
                             policy.time().maxOffsetMs())
@@ -135,16 +138,17 @@ public final class Synchronized implements Check.OfNode<TimeState> {
                     .expected(wanted)
                     .actual("%.1f ms".formatted(answer.offsetMillis().getAsDouble()))
                     .evidence(evidence)
-                    .advice("let it slew and scan again; on a cluster never step the clock of a running node");
+                    .advice(
+                            "wait for the time daemon to slew the clock, then scan again; never step the clock of a running cluster member");
         }
         return pass(
-                "%s follows %s%s",
+                "%s is synchronized to %s%s",
                 daemon,
                 answer.source(),
                 answer.offsetMillis().isPresent()
-                        ? ", %s ms off"
+                        ? ", with an offset of %s ms"
                                 .formatted(
                                         "%.1f".formatted(answer.offsetMillis().getAsDouble()))
-                        : "; it does not tell its offset");
+                        : ", and does not report its offset");
     }
 }

@@ -19,14 +19,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The time daemons of a node and what the running ones say of themselves.
+ * The time daemons of a node and the status that the running ones report.
  *
- * @param active the daemons that run, by their packages' names
+ * @param active the running daemons, by package name
  * @param masked the daemons whose units are masked
- * @param units each daemon's unit, by the package's name
- * @param chrony whether chrony is there, and what its configuration reads
- * @param strays daemons that steer the clock outside of any of these units, each with its process number
- * @param answers what each running daemon said, or why it did not answer
+ * @param units each daemon's unit, by package name
+ * @param chrony chrony's installation and configuration
+ * @param strays daemons that adjust the clock outside these units, each with its process ID
+ * @param answers each running daemon's status, or why it did not respond
  */
 record TimeState(
         List<String> active,
@@ -37,23 +37,24 @@ record TimeState(
         Map<String, Reading<Answer>> answers) {
 
     /**
-     * One daemon's word.
+     * The status that one daemon reports.
      *
-     * @param synchronised whether it follows a source other than its own clock
-     * @param offsetMillis how far the clock is from that source; empty where the daemon does not say
+     * @param state the fingerprint key for this status
+     * @param synchronised whether it is synchronized to a source other than its own clock
+     * @param offsetMillis the clock's offset from that source; empty if the daemon does not report it
      * @param source the source's name or address
-     * @param detail what is wrong, or how it is known
+     * @param detail what is wrong, or the command that reported the status
      */
     record Answer(String state, boolean synchronised, OptionalDouble offsetMillis, String source, String detail) {}
 
     /**
-     * chrony as a package, whether its daemon runs or not.
+     * The chrony installation, whether or not its daemon is running.
      *
-     * @param installed whether its daemon is there
-     * @param packages the packages of time daemons that dpkg knows and their state, {@code installed} or
-     *     {@code config-files}; only read where chrony is not installed
-     * @param readsSources whether its configuration, with everything that it includes, reads {@link #SOURCES};
-     *     unknown where chronyd itself does not accept it
+     * @param installed whether chronyd is installed
+     * @param packages the time daemon packages that dpkg knows, each {@code installed} or {@code config-files}; read
+     *     only if chrony is not installed
+     * @param readsSources whether its configuration, with all includes, reads {@link #SOURCES}; unknown if chronyd
+     *     rejects the configuration
      */
     record Chrony(boolean installed, Map<String, String> packages, Reading<Boolean> readsSources) {
         Chrony {
@@ -61,7 +62,7 @@ record TimeState(
         }
     }
 
-    /** The directory of source files that Debian's chrony.conf names; "chronyc reload sources" reads it anew. */
+    /** The source directory in Debian's chrony.conf. "chronyc reload sources" reads it again. */
     static final String SOURCES = "/etc/chrony/sources.d";
 
     private static final Map<String, String> DAEMONS = new TreeMap<>(Map.of(
@@ -77,7 +78,7 @@ record TimeState(
             Duration.ofSeconds(15),
             output -> parse(Sections.parse(output.stdout())));
 
-    /** A unit that is starting or stopping is not recognized: it may or may not steer the clock. */
+    /** A unit that is starting or stopping is not recognized: it may or may not adjust the clock. */
     private static final String UNIT_LINES = String.join(
             "|",
             "Id=(?:chrony|systemd-timesyncd|ntpsec|ntp|openntpd)\\.service",
@@ -109,7 +110,7 @@ record TimeState(
                 .toList();
         String units = sections.section("units")
                 .map(Sections.Section::text)
-                .orElseThrow(() -> new IllegalArgumentException("systemctl show gave no answer"));
+                .orElseThrow(() -> new IllegalArgumentException("systemctl show printed no output"));
         for (String unit : units.split("\n\n")) {
             String id = value(unit, "Id").orElse("");
             String daemon = DAEMONS.get(id);
@@ -124,7 +125,7 @@ record TimeState(
                             value(unit, "ActiveState").orElse(""),
                             value(unit, "UnitFileState").orElse(""),
                             wanted.contains(id)));
-            // ntp.service is an alias of ntpsec.service on Debian 12 and later: the Id tells them apart.
+            // ntp.service is an alias of ntpsec.service on Debian 12 and later, and the Id distinguishes them.
             if (value(unit, "ActiveState").equals(Optional.of("active")) && !active.contains(daemon)) {
                 active.add(daemon);
             }
@@ -153,7 +154,7 @@ record TimeState(
                 chrony(sections),
                 sections.section("strays")
                         .filter(Sections.Section::ok)
-                        .orElseThrow(() -> new IllegalArgumentException("the answers about the time are not complete"))
+                        .orElseThrow(() -> new IllegalArgumentException("the output of the time probe is incomplete"))
                         .text()
                         .lines()
                         .filter(line -> !line.isBlank())
@@ -165,7 +166,7 @@ record TimeState(
 
     private static Chrony chrony(Sections sections) {
         Map<String, String> packages = new TreeMap<>();
-        // dpkg-query fails when it does not know one of them, and tells of the others all the same.
+        // dpkg-query fails if one of the packages is unknown, but still reports the others.
         sections.section("packages").stream()
                 .flatMap(section -> section.text().lines())
                 .map(PACKAGE::matcher)
@@ -181,7 +182,7 @@ record TimeState(
                                 .anyMatch(words -> words.contains(SOURCES) || words.contains(SOURCES + "/")))));
     }
 
-    /** chronyc(1) tracking as CSV: 14 fields, the offset in seconds. */
+    /** Parses the CSV output of chronyc(1) tracking: 14 fields, with the offset in seconds. */
     static Reading<Answer> chrony(Sections sections, double now) {
         Sections.Section tracking = sections.section("chrony-tracking").orElse(new Sections.Section("", 1));
         String[] fields = tracking.text().strip().split(",", -1);
@@ -192,17 +193,13 @@ record TimeState(
         String reference = fields[0].toUpperCase(Locale.ROOT);
         String source = fields[1].isEmpty() ? reference : fields[1];
         if (fields[13].equals("Not synchronised") || reference.equals("00000000")) {
-            return Reading.known(
-                    new Answer("unsynchronized", false, OptionalDouble.empty(), "", "chrony says: Not synchronised"));
+            return Reading.known(new Answer(
+                    "unsynchronized", false, OptionalDouble.empty(), "", "chrony reports 'Not synchronised'"));
         }
-        // 127.127.1.1 is chrony's own clock ("local" directive): it follows nobody.
+        // 127.127.1.1 is chrony's own clock (the "local" directive), not a real source.
         if (reference.equals("7F7F0101")) {
             return Reading.known(new Answer(
-                    "local-clock",
-                    false,
-                    OptionalDouble.empty(),
-                    "",
-                    "chrony follows only its own local clock (7F7F0101)"));
+                    "local-clock", false, OptionalDouble.empty(), "", "chrony uses only its local clock (7F7F0101)"));
         }
         Sections.Section sources = sections.section("chrony-sources").orElse(new Sections.Section("", 1));
         if (!sources.ok()) {
@@ -226,7 +223,7 @@ record TimeState(
         return Reading.known(new Answer("synchronized", true, OptionalDouble.of(offset), source, "chronyc tracking"));
     }
 
-    /** timedatectl show-timesync: the last packet from the server tells the offset only indirectly. */
+    /** Parses timedatectl show-timesync. The server's last packet gives the offset only indirectly. */
     static Reading<Answer> timesyncd(Sections sections) {
         Sections.Section section = sections.section("timesyncd").orElse(new Sections.Section("", 1));
         if (!section.ok()) {
@@ -243,7 +240,7 @@ record TimeState(
                     false,
                     OptionalDouble.empty(),
                     server,
-                    "systemd-timesyncd has no answer from any server"));
+                    "systemd-timesyncd has received no response from any server"));
         }
         if (!synced) {
             return Reading.known(new Answer(
@@ -251,9 +248,9 @@ record TimeState(
                     false,
                     OptionalDouble.empty(),
                     server,
-                    "the kernel says that the clock is not synchronised"));
+                    "the kernel reports the clock as unsynchronized"));
         }
-        // The kernel's flag and the last message stay when the server is gone.
+        // The kernel's flag and the last message remain after the server becomes unreachable.
         double now = sections.section("now")
                 .map(answer -> Double.parseDouble(answer.text().strip()))
                 .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"));
@@ -266,7 +263,7 @@ record TimeState(
                     false,
                     OptionalDouble.empty(),
                     server,
-                    "systemd-timesyncd has not synchronised since it started"));
+                    "systemd-timesyncd has not synchronized since it started"));
         }
         if (now - answered.get() > TIMESYNCD_SILENT_SECONDS) {
             return Reading.known(new Answer(
@@ -274,19 +271,19 @@ record TimeState(
                     false,
                     OptionalDouble.empty(),
                     server,
-                    "the last synchronisation with %s was %s minutes ago"
+                    "the last synchronization with %s was %s minutes ago"
                             .formatted(server, "%.0f".formatted((now - answered.get()) / 60))));
         }
         return Reading.known(
                 new Answer("synchronized", true, OptionalDouble.empty(), server, "timedatectl show-timesync"));
     }
 
-    /** Three times the longest interval between two questions: PollIntervalMaxSec is 2048 s (timesyncd.conf(5)). */
+    /** Three times the longest polling interval: PollIntervalMaxSec is 2048 s (timesyncd.conf(5)). */
     private static final double TIMESYNCD_SILENT_SECONDS = 3 * 2048;
 
     private static final Pattern NTP_OFFSET = Pattern.compile("\\boffset=([-+]?\\d+(?:\\.\\d+)?)");
 
-    /** ntpq(1): the system variables, offset in milliseconds, and a peer that is marked as selected. */
+    /** Parses the system variables of ntpq(1), with the offset in milliseconds, and the selected peer. */
     static Reading<Answer> ntp(Sections sections) {
         Sections.Section variables = sections.section("ntp-rv").orElse(new Sections.Section("", 1));
         Sections.Section peers = sections.section("ntp-peers").orElse(new Sections.Section("", 1));
@@ -310,7 +307,7 @@ record TimeState(
                     false,
                     OptionalDouble.empty(),
                     "",
-                    "ntpd says that its clock is not synchronised (leap alarm)"));
+                    "ntpd reports the clock as unsynchronized (leap alarm)"));
         }
         if (peer.isEmpty() || peer.get().startsWith("127.127.1.") || peer.get().startsWith("LOCAL")) {
             return Reading.known(new Answer("no-source", false, millis, "", "ntpd has selected no peer"));
@@ -320,7 +317,7 @@ record TimeState(
 
     private static final Pattern OPENNTPD_OFFSET = Pattern.compile("clock offset is ([-+]?\\d+(?:\\.\\d+)?)ms");
 
-    /** ntpctl(8): "clock synced" or "clock unsynced"; an offset only while it is worth telling. */
+    /** Parses ntpctl(8), which prints "clock synced" or "clock unsynced", and an offset only if it is significant. */
     static Reading<Answer> openntpd(Sections sections) {
         Sections.Section section = sections.section("openntpd").orElse(new Sections.Section("", 1));
         if (!section.ok()) {
@@ -337,7 +334,7 @@ record TimeState(
                         "its peers",
                         "ntpctl -s status"))
                 : Reading.known(new Answer(
-                        "unsynchronized", false, OptionalDouble.empty(), "", "openntpd says: clock unsynced"));
+                        "unsynchronized", false, OptionalDouble.empty(), "", "openntpd reports 'clock unsynced'"));
     }
 
     private static Reading<Answer> unanswered(String tool, Sections.Section section) {
@@ -345,7 +342,7 @@ record TimeState(
                 .lines()
                 .filter(line -> !line.isBlank())
                 .findFirst()
-                .orElse("no answer");
+                .orElse("no output");
         return Reading.unknown("%s: %s", tool, said);
     }
 

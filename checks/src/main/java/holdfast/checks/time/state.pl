@@ -1,6 +1,7 @@
-# Only the tools of daemons that run are asked: the others would only say that they cannot connect. Given: sections.pl.
+# Reads the state of the time daemons. Only running daemons are queried, because the tools of the others would fail to
+# connect. Requires sections.pl.
 installed("systemctl") or give_up("systemctl is not installed: the time daemons cannot be listed", 127);
-# What a fix needs to know. "chronyd -p" prints the merged configuration and ends (chronyd(8)).
+# Data for the fix. "chronyd -p" prints the merged configuration and exits (chronyd(8)).
 $patience = 4;
 if (installed("chronyd")) {
     section("chronyd");
@@ -27,7 +28,7 @@ if ($runs{chrony}) {
 if ($runs{"systemd-timesyncd"}) {
     told("timedatectl", "timedatectl", "show", "-p", "NTPSynchronized");
     told("timesyncd", "timedatectl", "show-timesync");
-    # Touched at each synchronisation (systemd-timesyncd.service(8)); absent before the first.
+    # Touched at each synchronization (systemd-timesyncd.service(8)); absent before the first.
     my @last = stat "/run/systemd/timesync/synchronized";
     section("timesyncd-last", $last[9]) if @last;
 }
@@ -37,7 +38,8 @@ if ($runs{ntpsec} || $runs{ntp}) {
 }
 told("openntpd", "ntpctl", "-s", "status") if $runs{openntpd};
 
-# A guest's daemons are seen here too, with a second number in namespaces of their own; -x leaves the clock alone.
+# Daemons in containers are also visible, with a second PID in their own namespace. With -x, a daemon does not adjust
+# the clock.
 my $strays = "";
 for my $pid (processes("chronyd|ntpd|systemd-timesyn")) {
     next unless (slurp("/proc/$pid/status") // "") =~ /^NSpid:\s+\d+$/m;
