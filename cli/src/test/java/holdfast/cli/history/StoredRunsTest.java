@@ -9,17 +9,11 @@ import holdfast.journal.Entry;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
 import holdfast.lab.embedded.PracticeCluster;
-import holdfast.text.Digests;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,24 +34,7 @@ final class StoredRunsTest {
 
     @BeforeEach
     void unpack() throws IOException {
-        try (InputStream in = Objects.requireNonNull(getClass().getResourceAsStream("/stored/first-format.zip"));
-                ZipInputStream zip = new ZipInputStream(in)) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = directory.resolve(entry.getName());
-                Files.createDirectories(file.getParent());
-                Files.write(file, zip.readAllBytes());
-            }
-        }
-        // The note of what was written last knows the history by its path, and this is another one.
-        Path history = directory.resolve("history.db");
-        Path heads = directory.resolve("history-heads");
-        try (Stream<Path> all = Files.list(heads)) {
-            Path head = all.findFirst().orElseThrow();
-            Files.writeString(
-                    heads.resolve(Digests.sha256(history.toString()).substring(0, 16)),
-                    Files.readString(head).replaceFirst("/\\S+\n", history + "\n"));
-            Files.delete(head);
-        }
+        StoredState.unpack("first-format.zip", directory);
     }
 
     private String out(String... words) {
