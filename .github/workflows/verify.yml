@@ -1,0 +1,35 @@
+# Runs the tests on Debian, where ./verify installs the programs that they need and starts its own Docker engine.
+name: verify
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+concurrency:
+  group: verify-${{ github.ref }}
+  cancel-in-progress: true
+jobs:
+  verify:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    container:
+      image: debian:12
+      # The tests create containers and network namespaces.
+      options: --privileged --cgroupns=host --init
+      volumes:
+        - /var/lib/docker
+    steps:
+      - name: Install Git and curl
+        run: apt-get -qq update && apt-get -qq -y install git curl ca-certificates
+      - uses: actions/checkout@v4
+        with:
+          # The version number is the number of commits.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+      - name: Verify
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ./verify
