@@ -23,39 +23,39 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * What a cluster has more, less or otherwise than a list says. {@link AccessExport} names what is not compared.
+ * Compares a cluster with an access list. {@link AccessExport} describes what is not compared.
  *
- * <p>{@code root@pam} cannot be removed: where the list does not name it, nothing is said of it. Its rights come from no
- * entry and are no difference. A built-in role is compared where the list names it or a line changes it.
+ * <p>{@code root@pam} cannot be removed, so it is not reported if the list omits it. Its implicit privileges are never
+ * a difference. A built-in role is compared only if the list contains it or a line modifies it.
  */
 public final class AccessDiff {
 
     /** How the cluster differs. */
     public enum Kind {
-        /** The cluster has it, the list does not. */
+        /** On the cluster, but not in the list. */
         MORE,
-        /** The list has it, the cluster does not. */
+        /** In the list, but not on the cluster. */
         LESS,
-        /** Both have it, and it is not the same. */
+        /** In both, with different settings. */
         OTHERWISE;
 
-        /** In lower case. */
+        /** The name in lower case. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** What differs. */
+    /** The type of object that differs. */
     public enum What {
         USER,
         GROUP,
-        /** A user in a group. */
+        /** A group membership. */
         MEMBER,
         TOKEN,
         ROLE,
         ACL;
 
-        /** In lower case. */
+        /** The name in lower case. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -64,11 +64,11 @@ public final class AccessDiff {
     /**
      * One difference.
      *
-     * @param id what is meant: an id or name; {@code alice@pve in @ops}; {@code PVEAdmin on /vms for @ops}
-     * @param expected what the list says; empty where it says nothing
-     * @param actual what the cluster has; empty where it has nothing
-     * @param line of {@code user.cfg}; 0 where there is none
-     * @param administrative whether it gives a privilege with which one can give oneself the others, or a way to one
+     * @param id the object: an id or name, {@code alice@pve in @ops}, or {@code PVEAdmin on /vms for @ops}
+     * @param expected its state in the list; empty if it is not listed
+     * @param actual its state on the cluster; empty if it is missing
+     * @param line its line in {@code user.cfg}, or 0
+     * @param administrative whether it grants an administrative privilege, directly or indirectly
      */
     public record Difference(
             Kind kind, What what, String id, String expected, String actual, int line, boolean administrative) {}
@@ -82,7 +82,7 @@ public final class AccessDiff {
         }
     }
 
-    private static final Value MEMBERSHIP = new Value("a member", "");
+    private static final Value MEMBERSHIP = new Value("group member", "");
 
     private final AccessList list;
     private final UserConfig config;
@@ -95,7 +95,10 @@ public final class AccessDiff {
         this.permissions = new Permissions(config);
     }
 
-    /** All differences: users, groups and their members, tokens, roles, ACL entries; the cluster's first in each. */
+    /**
+     * Returns all differences, in the order users, groups and members, tokens, roles, ACL entries. Within each type,
+     * objects on the cluster come first.
+     */
     public static List<Difference> of(AccessList list, UserConfig config) {
         return List.copyOf(withIdentities(list, config).keySet());
     }
@@ -131,7 +134,7 @@ public final class AccessDiff {
         }
     }
 
-    /** By what tells them apart; of two entries for one thing the later counts, as in user.cfg. */
+    /** Indexes entries by key. As in user.cfg, the later of two entries applies. */
     private static <K, E> Map<K, E> by(List<E> entries, Function<E, K> key) {
         Map<K, E> map = new LinkedHashMap<>();
         entries.forEach(entry -> map.put(key.apply(entry), entry));
@@ -217,7 +220,7 @@ public final class AccessDiff {
 
     private static Value members(java.util.Collection<String> members) {
         return new Value(
-                members.isEmpty() ? "no members" : "members " + String.join(", ", members),
+                members.isEmpty() ? "no members" : "members: " + String.join(", ", members),
                 String.join(",", new TreeSet<>(members)));
     }
 
@@ -249,7 +252,7 @@ public final class AccessDiff {
 
     private static Value tokenState(boolean separated, Optional<LocalDate> expires) {
         return new Value(
-                (separated ? "privilege separation, " : "all that its user may, ") + until(expires),
+                (separated ? "privilege separation, " : "no privilege separation, ") + until(expires),
                 raw(separated, expires));
     }
 
@@ -324,13 +327,10 @@ public final class AccessDiff {
     }
 
     private static Value below(boolean propagate) {
-        return new Value(propagate ? "counts below, too" : "not below", String.valueOf(propagate));
+        return new Value(propagate ? "propagated" : "not propagated", String.valueOf(propagate));
     }
 
-    /**
-     * An entry that is gone may have kept others from counting, as NoAccess does: then something that is administrative
-     * counts at its path now.
-     */
+    /** Whether removing the entry exposed an administrative privilege on its path, as removing NoAccess can. */
     private boolean freed(Key key) {
         return !isAdministrative(key.role())
                 && identities(key.subject()).stream()

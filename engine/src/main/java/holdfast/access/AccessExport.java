@@ -24,22 +24,24 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A cluster's present state as the list that a policy has: {@link AccessDiff} finds no difference to it.
+ * Exports a cluster's current state as an access list, with which {@link AccessDiff} finds no differences.
  *
- * <p>Not in the list, and so never a difference: names, e-mail addresses and comments but for a token's
- * {@link TokenNote}; what is in a pool; realms, passwords and second factors; the time of day of an expiry; what Proxmox
- * VE itself leaves out of the file; built-in roles that no line changes.
+ * <p>The list omits the following, so they are never differences: names, email addresses and comments, except a token's
+ * {@link TokenNote}; pool members; realms, passwords and second factors; the time of day of an expiry; anything that
+ * Proxmox VE ignores in the file; unmodified built-in roles.
  */
 public final class AccessExport {
 
-    /** The longest text on a line that a policy takes. */
+    /** The maximum length of single-line text in a policy. */
     private static final int LINE = 500;
 
     private AccessExport() {}
 
     /**
-     * @param cluster what the list says that it is for
-     * @param config what the cluster has
+     * Exports the current state.
+     *
+     * @param cluster the cluster that the list applies to
+     * @param config the cluster's user.cfg
      * @param guests the cluster's guests; empty if they are unknown
      */
     public static AccessList of(Optional<String> cluster, UserConfig config, List<Guest> guests) {
@@ -72,8 +74,8 @@ public final class AccessExport {
     }
 
     /**
-     * The same, with what a former list says of the tokens that are still there and the cluster does not tell: owner,
-     * purpose, days, whether it is in use, from where. Its scope is kept, too: it says what a token is meant for.
+     * Exports the current state, and carries over what only the previous list records about the remaining tokens:
+     * owner, purpose, dates, in-use flag, source networks and intended scope.
      */
     public static AccessList of(Optional<String> cluster, UserConfig config, List<Guest> guests, AccessList former) {
         AccessList now = of(cluster, config, guests);
@@ -101,8 +103,8 @@ public final class AccessExport {
     }
 
     /**
-     * A scope approves what a token can delete or stop there. One that covers all guests would silence
-     * {@code access.destructive-reach}, so only the operator writes it.
+     * A scope approves what a token can delete or stop. A scope that covers all guests would suppress
+     * {@code access.destructive-reach}, so only the operator may write one.
      */
     private static boolean isClusterWide(Set<String> scope, UserConfig config, List<Guest> guests) {
         if (scope.contains("/") || scope.contains("/vms") || scope.contains("/pool")) {
@@ -134,15 +136,15 @@ public final class AccessExport {
                 false);
     }
 
-    /** Whether a role is the cluster's own, or one that a line of {@code user.cfg} has changed. */
+    /** Whether a role is custom, or is a built-in role that {@code user.cfg} modifies. */
     static boolean isOwn(UserConfig config, Role role) {
         return !role.builtIn()
                 || !Objects.equals(config.release().builtInRoles().get(role.name()), role.privileges());
     }
 
     /**
-     * The day, UTC, in which an expiry lies, as a list has it. A time after the year 9999 is its last day: a list cannot
-     * say more.
+     * The UTC date of an expiry, as written in a list. Times after the year 9999 map to its last day, the latest date
+     * that a list can hold.
      *
      * @param expires seconds since 1970, 0 for never
      */

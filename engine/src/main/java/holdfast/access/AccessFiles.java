@@ -22,22 +22,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What {@code /etc/pve} says about access, as one member shows it, without a secret: what must not leave the node is cut
- * out there.
+ * One member's access configuration in {@code /etc/pve}. Secrets are removed on the node.
  *
  * @param config users, tokens, groups, pools, roles and ACLs
- * @param realms the ways to log in
+ * @param realms the authentication realms
  * @param factors second factors
  * @param secrets the ids of the tokens that have a secret in {@code priv/token.cfg}
- * @param passwords the users of the realm {@code pve} that have a password, with their realm
- * @param strangers the users of the realm {@code pam} whom this node's Linux does not know, with their realm
+ * @param passwords the ids of the {@code pve} users that have a password
+ * @param strangers the ids of the {@code pam} users that have no Linux account on this node
  * @param guests all guests of the cluster
  * @param storages the names in {@code storage.cfg}
- * @param backupStorages those that backups lie on, with their types
- * @param resources the ACL paths of mapped devices and SDN zones that exist
- * @param webauthn the {@code webauthn} property of {@code datacenter.cfg}, by key; empty where there is none
+ * @param backupStorages the backup storages and their types
+ * @param resources the ACL paths of existing mapped devices and SDN zones
+ * @param webauthn the {@code webauthn} property of {@code datacenter.cfg}, by key; empty if it is not set
  * @param tokenPolicy the {@code token-policy} property of {@code datacenter.cfg}
- * @param digests a SHA-256 of each of the files that members must agree on, by name; of an absent one {@code absent}
+ * @param digests the SHA-256 of each file that must be identical on all members, or {@code absent}, by name
  */
 public record AccessFiles(
         UserConfig config,
@@ -54,7 +53,7 @@ public record AccessFiles(
         Reading<TokenPolicy> tokenPolicy,
         Map<String, String> digests) {
 
-    /** The same files with another user.cfg in mind; the digests are those of what was read. */
+    /** Returns the same files with a different user.cfg. The digests remain those of the original files. */
     public AccessFiles with(UserConfig other) {
         return new AccessFiles(
                 other,
@@ -72,7 +71,7 @@ public record AccessFiles(
                 digests);
     }
 
-    /** Milliseconds on a healthy node; a hung pmxcfs holds it up until the limit. */
+    /** Takes milliseconds on a healthy node. A hung pmxcfs blocks it until the timeout. */
     public static final Probe<AccessFiles> PROBE = Probe.any(
             "access.files",
             Perl.command(
@@ -159,7 +158,9 @@ public record AccessFiles(
         });
     }
 
-    /** The storage {@code local} is there without a section (pve-storage, Storage/Plugin.pm, {@code parse_config}). */
+    /**
+     * The storage {@code local} exists even without a section (pve-storage, Storage/Plugin.pm, {@code parse_config}).
+     */
     private static Reading<SortedSet<String>> withLocal(SortedSet<String> storages) {
         SortedSet<String> all = new TreeSet<>(storages);
         all.add("local");
@@ -175,7 +176,7 @@ public record AccessFiles(
         return Collections.unmodifiableSortedMap(types);
     }
 
-    /** A property string such as {@code id=example.com,origin=https://example.com,rp=Example}. */
+    /** Parses a property string such as {@code id=example.com,origin=https://example.com,rp=Example}. */
     private static Map<String, String> properties(String line) {
         Map<String, String> properties = new LinkedHashMap<>();
         for (String part : line.lines().findFirst().orElse("").split(",")) {
@@ -198,7 +199,7 @@ public record AccessFiles(
             }
         }
         if (digests.isEmpty()) {
-            throw new IllegalArgumentException("the digests of the access files are missing");
+            throw new IllegalArgumentException("the checksums of the access files are missing");
         }
         return digests;
     }
@@ -211,7 +212,7 @@ public record AccessFiles(
         }
     }
 
-    /** When the guest with this number exists, or it cannot be told. */
+    /** Whether the guest with this ID exists, or its existence is unknown. */
     public boolean mayHaveGuest(int number) {
         return !(guests instanceof Reading.Known<List<Guest>>(var known))
                 || known.stream().anyMatch(guest -> guest.id() == number);
@@ -222,7 +223,7 @@ public record AccessFiles(
         return tokenPolicy instanceof Reading.Known<TokenPolicy>(var known) ? known : TokenPolicy.NONE;
     }
 
-    /** The realm of a name, where there is one. */
+    /** Looks up a realm by name. */
     public Optional<Realm> realm(String name) {
         return Optional.ofNullable(realms.get(name));
     }

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who should have access to a cluster: what {@code access export} writes, a policy carries, and {@code access diff}
- * compares with.
+ * The approved access to a cluster. {@code access export} writes it, a policy contains it, and {@code access diff}
+ * compares with it.
  *
- * @param cluster the cluster's name or the fingerprint of its CA, or a standalone node's name; empty where the list is
- *     for every cluster that has this policy
- * @param users all but {@code root@pam}, which cannot be removed; it may be named all the same
- * @param roles those that do not come with Proxmox VE
- * @param acl all entries
+ * @param cluster the cluster's name or CA fingerprint, or a standalone node's name; empty if the list applies to every
+ *     cluster with this policy
+ * @param users all users; {@code root@pam} is optional because it cannot be removed
+ * @param roles the custom roles
+ * @param acl all ACL entries
  */
 public record AccessList(
         Optional<String> cluster,
@@ -23,7 +23,11 @@ public record AccessList(
         List<RoleEntry> roles,
         List<AclEntry> acl) {
 
-    /** @param expires the last day, UTC; empty for never */
+    /**
+     * An approved user.
+     *
+     * @param expires the last valid day in UTC; empty for never
+     */
     public record UserEntry(String id, boolean enabled, Optional<LocalDate> expires) {}
 
     public record GroupEntry(String name, List<String> members) {
@@ -33,15 +37,17 @@ public record AccessList(
     }
 
     /**
-     * @param owner who answers for it
-     * @param purpose what it is for
+     * An approved token.
+     *
+     * @param owner the responsible person or team
+     * @param purpose what it is used for
      * @param scope the paths that it is meant for
-     * @param created the day on which it was first made
-     * @param rotated the day on which it got its present secret
-     * @param expires the last day, UTC; empty for never
+     * @param created the date of its creation
+     * @param rotated the date of its current secret
+     * @param expires the last valid day in UTC; empty for never
      * @param separated whether it has privilege separation
-     * @param inUse whether something depends on it: no fix removes it without being told to
-     * @param from the networks that it is used from; empty where that is not said
+     * @param inUse whether a client depends on it, so that a fix removes it only on explicit request
+     * @param from its allowed source networks; empty if unspecified
      */
     public record TokenEntry(
             String id,
@@ -59,7 +65,7 @@ public record AccessList(
             from = List.copyOf(from);
         }
 
-        /** One that may be used from anywhere, as far as the list says. */
+        /** Creates an entry without source networks. */
         public TokenEntry(
                 String id,
                 Optional<String> owner,
@@ -90,7 +96,7 @@ public record AccessList(
         acl = List.copyOf(acl);
     }
 
-    /** What the list says of a token. */
+    /** Looks up a token's entry. */
     public Optional<TokenEntry> token(String id) {
         return tokens.stream().filter(token -> token.id().equals(id)).findFirst();
     }

@@ -24,16 +24,15 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Who used the API of one node, counted from {@code /var/log/pveproxy/access.log} and its rotated forms (pve-http-server,
- * AnyEvent.pm; Proxmox VE keeps about a week). The lines themselves stay on the node.
+ * One node's API usage, counted from {@code /var/log/pveproxy/access.log} and its rotated files (pve-http-server,
+ * AnyEvent.pm; Proxmox VE retains about a week). The log lines never leave the node.
  *
- * @param uses a row for each user or token, address and day; the name {@code -} is for calls that were not let in, and for
- *     those that need no login
- * @param logins by password, of users who did not use the web interface on that day
- * @param days the days that the log has a line of
- * @param since the first day from which on nothing is missing
- * @param whole whether nothing was thrown away yet, so that nothing is missing before that day either
- * @param cut whether there were more rows than are kept
+ * @param uses one row per user or token, address and day; the name {@code -} covers unauthenticated requests
+ * @param logins the password logins of users who did not use the web interface that day
+ * @param days the days that appear in the log
+ * @param since the first day from which the log is complete
+ * @param whole whether no log file has been discarded yet, so that nothing is missing before that day either
+ * @param cut whether rows were dropped because of the row limit
  */
 public record AccessLog(
         List<Use> uses,
@@ -44,10 +43,12 @@ public record AccessLog(
         boolean cut) {
 
     /**
+     * One day's requests by one caller from one address.
+     *
      * @param who a user or token id, or {@code -}
-     * @param address where the calls came from; an IPv4 address without {@code ::ffff:}
-     * @param calls how many
-     * @param refused how many of them were answered with 401; a 403 shows that the caller has valid credentials
+     * @param address the source address; IPv4 without {@code ::ffff:}
+     * @param calls the number of requests
+     * @param refused how many of them got status 401; a 403 shows that the caller has valid credentials
      */
     public record Use(String who, String address, LocalDate day, long calls, long refused) {
 
@@ -58,11 +59,11 @@ public record AccessLog(
     }
 
     /**
-     * Logins of a day.
+     * One day's logins.
      *
-     * @param times how many there were
-     * @param browser whether the user came with the web interface from there on another day
-     * @param minutes some of the minutes at which they were
+     * @param times the number of logins
+     * @param browser whether the user used the web interface from that address on another day
+     * @param minutes a sample of the login times
      */
     public record Login(
             String who, String address, LocalDate day, long times, boolean browser, List<LocalTime> minutes) {
@@ -77,13 +78,10 @@ public record AccessLog(
 
     private static final int ROWS = 4000;
 
-    /** Of older files; today's and yesterday's are always read. */
+    /** The size limit for older files. Today's and yesterday's files are always read. */
     private static final int BYTES = 64 << 20;
 
-    /**
-     * About a second for each hundred megabytes of log, packed or not; of a log that was counted before, only of what came
-     * after that.
-     */
+    /** Takes about a second per 100 MB of log, compressed or not. After the first count, only new lines are read. */
     private static final Probe<AccessLog> COUNT = Probe.recalling(
             Probe.any(
                     "access.log",
@@ -141,7 +139,7 @@ public record AccessLog(
                 case "partly" -> partly = true;
                 case "cut" -> cut = true;
                 case "bad" -> {
-                    return Reading.unknown("a part of /var/log/pveproxy/access.log could not be read");
+                    return Reading.unknown("part of /var/log/pveproxy/access.log could not be read");
                 }
                 case "end" -> ended = true;
                 default -> {}
@@ -161,13 +159,13 @@ public record AccessLog(
                         since(partly && !days.isEmpty() ? days.tailSet(days.first(), false) : days),
                         whole,
                         cut))
-                : Reading.unknown("the count of /var/log/pveproxy/access.log was cut off");
+                : Reading.unknown("the summary of /var/log/pveproxy/access.log is incomplete");
     }
 
-    /** Without a call for so many days, the log has more likely days of another clock. */
+    /** A gap of this many days more likely means that the clock was wrong. */
     private static final int QUIET = 30;
 
-    /** The first day of the longest row of days: a node whose clock was wrong for a while has others besides. */
+    /** The first day of the longest series of days. A node whose clock was temporarily wrong has other series too. */
     private static Optional<LocalDate> since(SortedSet<LocalDate> days) {
         Optional<LocalDate> since = Optional.empty();
         LocalDate first = LocalDate.MIN;
@@ -189,7 +187,7 @@ public record AccessLog(
         return since;
     }
 
-    /** A line may have a day that is none, such as the 99th of a month: it is left out. */
+    /** Parses a date. An invalid one, such as day 99 of a month, is skipped. */
     private static Optional<LocalDate> day(String text) {
         try {
             return Optional.of(LocalDate.parse(text));
@@ -198,12 +196,12 @@ public record AccessLog(
         }
     }
 
-    /** How a user or token was used. */
+    /** The usage of one user or token. */
     public List<Use> by(String who) {
         return uses.stream().filter(use -> use.who().equals(who)).toList();
     }
 
-    /** Several members' logs as one. */
+    /** Merges the logs of several members. */
     public static AccessLog together(List<AccessLog> logs) {
         List<Use> uses = new ArrayList<>();
         List<Login> logins = new ArrayList<>();
@@ -215,9 +213,8 @@ public record AccessLog(
             days.addAll(log.days());
             cut |= log.cut();
         }
-        // Users call any member: the shortest of the logs decides how far back all of them tell, but for those that are
-        // short
-        // because the node is new.
+        // Clients may use any member, so the shortest log limits the covered period, unless it is short only because
+        // the node is new.
         List<AccessLog> limiting = logs.stream().filter(log -> !log.whole()).toList();
         Optional<LocalDate> since = limiting.isEmpty()
                 ? logs.stream().flatMap(log -> log.since().stream()).min(LocalDate::compareTo)
@@ -227,7 +224,7 @@ public record AccessLog(
         return new AccessLog(uses, logins, days, since, limiting.isEmpty(), cut);
     }
 
-    /** The last day of each user and token that was let in at least once on it. */
+    /** The last day with an authenticated request, for each user and token. */
     public Map<String, LocalDate> lastUse() {
         Map<String, LocalDate> last = new TreeMap<>();
         for (Use use : uses) {

@@ -22,34 +22,34 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Who may do what where: a row for each role that a user or token has at a path, with the entries that it comes from.
- * Groups have no rows: their members do.
+ * The permission matrix: one row for each role that a user or token has on a path, with the entries that grant it.
+ * Groups appear through their members.
  *
- * @param rows by user, each user's tokens after it, by path and role
- * @param cut whether there are more than are kept
+ * @param rows ordered by user (followed by the user's tokens), path and role
+ * @param cut whether rows were dropped because of a limit
  */
 public record AccessMatrix(List<Row> rows, boolean cut) {
 
-    /** More rows than this are nobody's to read; a question narrows them. */
+    /** The row limit. More would be unreadable; a query can narrow them. */
     public static final int ROWS = 50_000;
 
-    /** Names have no limit of their own: a group of a hundred thousand letters may stand in each row. */
+    /** Names have no length limit, so a group name of 100,000 characters could appear in every row. */
     private static final long LETTERS = 20_000_000;
 
-    /** Each takes up to ten microseconds: the time that a hostile user.cfg can cost is bounded by it. */
+    /** Each lookup takes up to ten microseconds. This bounds the time that a malicious user.cfg can cost. */
     private static final int LOOKUPS = 500_000;
 
-    /** The same for what has been looked up already. */
+    /** The corresponding limit for cached lookups. */
     private static final int ROUNDS = 50_000_000;
 
-    /** Whether what somebody is given counts now. */
+    /** Whether a subject's permissions are currently effective. */
     public enum State {
         ACTIVE(""),
         DISABLED("disabled"),
         EXPIRED("expired"),
-        USER_DISABLED("its user is disabled"),
-        USER_EXPIRED("its user has expired"),
-        MISSING("no such user");
+        USER_DISABLED("user disabled"),
+        USER_EXPIRED("user expired"),
+        MISSING("user does not exist");
 
         private final String label;
 
@@ -57,24 +57,24 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
             this.label = label;
         }
 
-        /** In words; empty for what counts. */
+        /** The display text; empty if active. */
         public String label() {
             return label;
         }
     }
 
     /**
-     * A role that somebody has at a path.
+     * A role that a subject has on a path.
      *
      * @param subject a user or token
-     * @param state whether it counts now
-     * @param propagate whether it also counts below the path
-     * @param from the path of the entry that gives it; empty for what {@code root@pam} has by itself
+     * @param state whether it is currently effective
+     * @param propagate whether it also applies below the path
+     * @param from the path of the entry that grants it; empty for the implicit role of {@code root@pam}
      * @param lines the entries' lines in {@code user.cfg}
-     * @param groups the groups through which it comes
-     * @param pool the pool through which it comes
-     * @param limit why it is not the role's whole: a token that may what its user may, or that both may
-     * @param privileges what it gives here
+     * @param groups the groups that it is inherited from
+     * @param pool the pool that it is inherited from
+     * @param limit how a token's privileges depend on its user's
+     * @param privileges the privileges that it grants on this path
      */
     public record Row(
             Principal subject,
@@ -93,36 +93,36 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
             groups = List.copyOf(groups);
         }
 
-        /** Where it comes from, such as {@code acl line 14 on / for @admins}. */
+        /** Describes the origin, such as {@code user.cfg line 14 on / via @admins}. */
         public String how() {
             StringBuilder words = new StringBuilder();
             if (lines.isEmpty()) {
-                words.append("root@pam has it by itself");
+                words.append("implicit for root@pam");
             } else {
-                words.append(Plural.of(lines.size(), "acl line ", "acl lines "));
+                words.append(Plural.of(lines.size(), "user.cfg line ", "user.cfg lines "));
                 words.append(String.join(
                         ", ", lines.stream().limit(5).map(String::valueOf).toList()));
                 words.append(lines.size() > 5 ? ", …" : "");
                 words.append(from.equals(path) ? "" : " on " + from);
-                words.append(groups.isEmpty() ? "" : " for @" + String.join(", @", groups));
-                pool.ifPresent(name -> words.append(", through pool ").append(name));
-                words.append(propagate || pool.isPresent() ? "" : ", not below");
+                words.append(groups.isEmpty() ? "" : " via @" + String.join(", @", groups));
+                pool.ifPresent(name -> words.append(", via pool ").append(name));
+                words.append(propagate || pool.isPresent() ? "" : ", not propagated");
             }
             return words.append(limit.isEmpty() ? "" : "; " + limit).toString();
         }
 
-        /** Whether it gives a privilege with which one can give oneself the others. */
+        /** Whether it grants a privilege that leads to all others. */
         public boolean administrative() {
             return Privileges.areAdministrative(privileges);
         }
     }
 
     /**
-     * What is asked for.
+     * Selects rows.
      *
-     * @param subjects whose rows
-     * @param paths at these paths, wherever the rights come from; empty for the paths of the entries themselves
-     * @param privilege only roles that give it
+     * @param subjects the subjects to include
+     * @param paths the paths to evaluate, including inherited permissions; empty for the paths of the entries
+     * @param privilege limits the rows to roles that grant it
      */
     public record Query(Predicate<Principal> subjects, List<String> paths, Optional<String> privilege) {
         public Query {
@@ -135,7 +135,7 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
     }
 
     /**
-     * The rows of a cluster.
+     * Computes a cluster's matrix.
      *
      * @param now seconds since 1970
      */
@@ -143,7 +143,7 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
         return new Rows(config, query, now).all();
     }
 
-    /** The guests and storages of a cluster: what {@code --effective} asks for. */
+    /** The paths of a cluster's guests and storages, for {@code --effective}. */
     public static List<String> objects(AccessFiles files) {
         SortedSet<Integer> guests = new TreeSet<>();
         SortedSet<String> storages = new TreeSet<>();
@@ -213,8 +213,10 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
                         Principal.token(token.id()),
                         token(token),
                         token.separated()
-                                ? token.user().equals(UserConfig.ROOT) ? "" : "at most what %s may".formatted(user)
-                                : "all that %s may".formatted(user)));
+                                ? token.user().equals(UserConfig.ROOT)
+                                        ? ""
+                                        : "limited to the permissions of %s".formatted(user)
+                                : "inherited from %s".formatted(user)));
             });
             return new AccessMatrix(rows, cut);
         }
@@ -260,10 +262,7 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
             }
         }
 
-        /**
-         * The same for all paths where the same entries count: those in one folder that neither an entry nor a pool
-         * speaks of.
-         */
+        /** A cache key shared by paths with the same effective entries: siblings that no entry or pool refers to. */
         private String place(String path) {
             return places.computeIfAbsent(
                     path,
@@ -272,7 +271,7 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
                             : key.substring(0, key.lastIndexOf('/')) + "/*");
         }
 
-        /** The paths at which an entry speaks for it. */
+        /** The paths that have an entry that applies to the subject. */
         private SortedSet<String> own(Principal subject) {
             Principal identity = subject.kind() == Principal.Kind.TOKEN
                             && config.token(subject.id())

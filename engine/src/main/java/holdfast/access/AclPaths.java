@@ -3,15 +3,15 @@ package holdfast.access;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The paths that ACL entries are about (pve-access-control, AccessControl.pm, {@code check_path}). */
+/** The valid paths of ACL entries (pve-access-control, AccessControl.pm, {@code check_path}). */
 public final class AclPaths {
 
-    /** What stands at the top. */
+    /** The top-level paths. */
     public static final List<String> TOP =
             List.of("/", "/access", "/mapping", "/nodes", "/pool", "/sdn", "/storage", "/vms");
 
     /**
-     * Not as narrow as Proxmox VE's own list, which grows with each release below {@code /sdn} and {@code /mapping}.
+     * More lenient than Proxmox VE's own list, which grows below {@code /sdn} and {@code /mapping} with each release.
      */
     private static final Pattern KNOWN = Pattern.compile("/"
             + "|/access(/(groups|realm)(/[A-Za-z0-9._-]+)?)?"
@@ -24,10 +24,10 @@ public final class AclPaths {
     private AclPaths() {}
 
     /**
-     * Whether Proxmox VE has something at such a path. What it asks for elsewhere follows from the entries above, so an
-     * answer for a mistyped path would be a true one about nothing.
+     * Whether Proxmox VE has objects at such a path. Any other path still inherits the entries above it, so a mistyped
+     * path would give a correct but meaningless result.
      *
-     * @param path normalised
+     * @param path a normalized path
      */
     public static boolean isKnown(String path) {
         return KNOWN.matcher(path).matches();

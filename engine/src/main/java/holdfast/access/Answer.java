@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Whether a user or token may do one thing at one path, and why.
+ * Whether a user or token has a privilege on a path, and why.
  *
- * @param allowed whether Proxmox VE would let it
- * @param because one sentence
- * @param reasons what it follows from, in the order in which Proxmox VE asks
+ * @param allowed whether Proxmox VE would allow it
+ * @param because a one-sentence summary
+ * @param reasons the details, in the order in which Proxmox VE checks them
  */
 public record Answer(boolean allowed, String because, List<String> reasons) {
 
@@ -25,12 +25,12 @@ public record Answer(boolean allowed, String because, List<String> reasons) {
     }
 
     /**
-     * Asks as the API asks for each call: is the user enabled and not expired, is the token not expired, and do the
-     * entries give the privilege.
+     * Decides as the API does for each request: the user must be enabled and not expired, the token must not be
+     * expired, and the entries must grant the privilege.
      *
      * @param subject a user or token
      * @param privilege a privilege of the release, such as {@code VM.PowerMgmt}
-     * @param path normalised, such as {@code /vms/100}
+     * @param path a normalized path, such as {@code /vms/100}
      * @param now seconds since 1970
      */
     public static Answer of(Permissions permissions, Principal subject, String privilege, String path, long now) {
@@ -61,23 +61,23 @@ public record Answer(boolean allowed, String because, List<String> reasons) {
 
         Answer answer() {
             if (!config.release().knows(privilege)) {
-                return no("this release of Proxmox VE knows no privilege %s".formatted(privilege));
+                return no("this Proxmox VE version does not support the privilege %s".formatted(privilege));
             }
             Optional<User> user = config.user(subject.owner());
             if (user.isEmpty()) {
-                return no("there is no user %s".formatted(subject.owner()));
+                return no("user %s does not exist".formatted(subject.owner()));
             }
             if (!user.get().enabled()) {
-                return no("the user %s is disabled".formatted(subject.owner()));
+                return no("user %s is disabled".formatted(subject.owner()));
             }
             if (user.get().isExpired(now)) {
-                return no("the user %s expired on %s"
+                return no("user %s expired on %s"
                         .formatted(subject.owner(), day(user.get().expires())));
             }
             Optional<Token> token = config.token(subject.id());
             if (subject.kind() == Principal.Kind.TOKEN) {
                 if (token.isEmpty()) {
-                    return no("there is no token %s".formatted(subject.id()));
+                    return no("token %s does not exist".formatted(subject.id()));
                 }
                 if (token.get().isExpired(now)) {
                     return no(
@@ -86,31 +86,30 @@ public record Answer(boolean allowed, String because, List<String> reasons) {
             }
             Effective has = permissions.at(subject, path);
             if (token.isPresent() && token.get().separated()) {
-                reasons.add("the token has privilege separation: it may do what both it and its user may");
+                reasons.add("the token has privilege separation, so both it and its user need the privilege");
                 boolean itself = side("the token", has);
                 if (subject.owner().equals(UserConfig.ROOT)) {
                     return itself ? yes() : no(lacks("the token"));
                 }
-                boolean owner =
-                        side("its user " + subject.owner(), permissions.at(Principal.user(subject.owner()), path));
-                return itself && owner ? yes() : no(lacks(itself ? "its user " + subject.owner() : "the token"));
+                boolean owner = side("user " + subject.owner(), permissions.at(Principal.user(subject.owner()), path));
+                return itself && owner ? yes() : no(lacks(itself ? "user " + subject.owner() : "the token"));
             }
             if (token.isPresent()) {
-                reasons.add(
-                        "the token has no privilege separation: it may do all that %s may".formatted(subject.owner()));
+                reasons.add("the token has no privilege separation, so it has all permissions of %s"
+                        .formatted(subject.owner()));
             }
             return side(subject.owner(), has) ? yes() : no(lacks(subject.owner()));
         }
 
         private Answer yes() {
-            return new Answer(true, "%s may: it has %s on %s".formatted(subject, privilege, path), reasons);
+            return new Answer(true, "%s has %s on %s".formatted(subject, privilege, path), reasons);
         }
 
         private String lacks(String who) {
             return "%s lacks %s on %s".formatted(who, privilege, path);
         }
 
-        /** Whether the roles of one side give the privilege, whatever the other side says. */
+        /** Whether the roles of the token or of the user grant the privilege, regardless of the other. */
         private boolean side(String who, Effective effective) {
             List<Held> giving = effective.roles().values().stream()
                     .filter(held -> config.role(held.role())
@@ -124,10 +123,10 @@ public record Answer(boolean allowed, String because, List<String> reasons) {
                 Held denied = effective.roles().get(Privileges.NO_ACCESS);
                 reasons.add(
                         denied != null
-                                ? "%s: NoAccess on %s leaves nothing".formatted(who, denied.source())
+                                ? "%s: blocked by NoAccess on %s".formatted(who, denied.source())
                                 : effective.roles().isEmpty()
-                                        ? "%s: no role counts on %s".formatted(who, path)
-                                        : "%s: none of its roles there has it: %s"
+                                        ? "%s: no role applies on %s".formatted(who, path)
+                                        : "%s: no role on this path includes the privilege: %s"
                                                 .formatted(
                                                         who,
                                                         effective.roles().values().stream()
@@ -138,7 +137,7 @@ public record Answer(boolean allowed, String because, List<String> reasons) {
             return !giving.isEmpty();
         }
 
-        /** An entry further up that would give it, if it were not replaced or kept from counting below. */
+        /** Describes an entry that would grant the privilege if it propagated or were not overridden. */
         private Optional<String> overridden(String who) {
             Principal asked = who.equals("the token") ? subject : Principal.user(subject.owner());
             List<Principal> identities = new ArrayList<>(List.of(asked));
@@ -157,9 +156,9 @@ public record Answer(boolean allowed, String because, List<String> reasons) {
 
         private String why(Grant grant) {
             return !grant.propagate() && !grant.path().equals(path)
-                    ? "%s by acl line %d would give it, but does not count below its path"
+                    ? "%s on user.cfg line %d would grant the privilege, but does not apply below its path"
                             .formatted(grant.words(), grant.line())
-                    : "%s by acl line %d would give it, but an entry for %s, or further down, replaces it"
+                    : "%s on user.cfg line %d would grant the privilege, but is overridden by an entry for %s or on a deeper path"
                             .formatted(
                                     grant.words(),
                                     grant.line(),

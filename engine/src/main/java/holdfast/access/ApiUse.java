@@ -14,23 +14,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Who used a cluster's API, as one scan saw it.
+ * A cluster's API usage as seen by one scan.
  *
- * @param used who was let in from where, by the members' logs
- * @param since when these begin
- * @param complete whether that is every member's, and all of it was counted
- * @param accounts the users and tokens that the cluster has
- * @param day of the scan
+ * @param used the authenticated callers in the members' logs
+ * @param since the first day of those logs
+ * @param complete whether the logs of all members were counted in full
+ * @param accounts the cluster's users and tokens
+ * @param day the day of the scan
  */
 public record ApiUse(Map<Caller, Days> used, LocalDate since, boolean complete, Set<String> accounts, LocalDate day) {
 
     /** A user or token at one address. */
     public record Caller(String who, String address) {}
 
-    /** An account that nobody found for so many days is forgotten. */
+    /** An account that no scan has found for this many days is dropped. */
     private static final int KEPT = 400;
 
-    /** So many addresses of each account are remembered. */
+    /** The maximum number of addresses stored per account. */
     private static final int ADDRESSES = 32;
 
     public ApiUse {
@@ -38,7 +38,12 @@ public record ApiUse(Map<Caller, Days> used, LocalDate since, boolean complete, 
         used = Map.copyOf(used);
     }
 
-    /** @param log the members' logs as one; it is not kept, since a scan holds this of each cluster until its end */
+    /**
+     * Summarizes a log.
+     *
+     * @param log the members' merged logs; not retained, because a scan holds this record for every cluster until it
+     *     ends
+     */
     public ApiUse(AccessLog log, boolean complete, Set<String> accounts, LocalDate day) {
         this(used(log, day), log.since().orElse(day), complete, accounts, day);
     }
@@ -46,7 +51,7 @@ public record ApiUse(Map<Caller, Days> used, LocalDate since, boolean complete, 
     private static Map<Caller, Days> used(AccessLog log, LocalDate day) {
         Map<Caller, Days> used = new HashMap<>();
         for (AccessLog.Use use : log.uses()) {
-            // A node whose clock was wrong once must not make an account used for ever.
+            // Ignore future dates: a wrong clock must not mark an account as used permanently.
             if (use.letIn() && !use.day().isAfter(day.plusDays(1))) {
                 used.merge(new Caller(use.who(), use.address()), new Days(use.day(), use.day()), Days::and);
             }
@@ -54,10 +59,10 @@ public record ApiUse(Map<Caller, Days> used, LocalDate since, boolean complete, 
         return used;
     }
 
-    /** What is known now, with what was known before. */
+    /** Merges this scan into the stored history. */
     public Memory after(Memory before) {
         SortedMap<String, Days> found = new TreeMap<>(before.found());
-        // Whom the scan before did not find was deleted, and is another one now.
+        // An account that the previous scan did not find was deleted and recreated, so it counts as new.
         Optional<LocalDate> lastScan =
                 before.found().values().stream().map(Days::last).max(Comparator.naturalOrder());
         accounts.forEach(name -> found.merge(
@@ -88,7 +93,10 @@ public record ApiUse(Map<Caller, Days> used, LocalDate since, boolean complete, 
                 .orElse(now);
     }
 
-    /** The addresses that were used last, and the first of all, which tells since when the account is in use. */
+    /**
+     * Retains the most recently used addresses, and the earliest one, which shows since when the account has been in
+     * use.
+     */
     private static SortedMap<String, Days> bounded(SortedMap<String, Days> addresses) {
         if (addresses.size() <= ADDRESSES) {
             return addresses;

@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A cluster's access files as one thing: {@code /etc/pve} is replicated, so all members have to say the same, and what
- * most of them say is judged.
+ * A cluster's access files. {@code /etc/pve} is replicated, so all members should have the same files; those of the
+ * majority are evaluated.
  *
- * @param files what most members say; of as many against as many, what the first says
- * @param consistentMembers the members that say it, in inventory order
- * @param others the members that say something else, and in which files
- * @param silent the members that could not tell, and why
- * @param names what the cluster goes by: its name, its CA's fingerprint, a standalone node's own name
+ * @param files the majority's files; in a tie, those of the first member
+ * @param consistentMembers the members that have these files, in inventory order
+ * @param others the other members, each with the files that differ
+ * @param silent the members that could not be read, with the reason
+ * @param names the cluster's identifiers: its name and CA fingerprint, or a standalone node's name
  */
 public record ClusterAccess(
         AccessFiles files,
@@ -28,10 +28,10 @@ public record ClusterAccess(
         List<String> names) {
 
     /**
-     * One member's part.
+     * One member's data.
      *
-     * @param files what it shows
-     * @param names what it says the cluster goes by
+     * @param files its access files
+     * @param names the cluster's identifiers according to this member
      */
     public record OfMember(AccessFiles files, List<String> names) {
         public OfMember {
@@ -39,7 +39,7 @@ public record ClusterAccess(
         }
     }
 
-    /** What a member is asked. */
+    /** Collects one member's data. */
     public static final Probe<OfMember> PROBE = Probe.both(
             AccessFiles.PROBE,
             Probe.both(Membership.PROBE, Probe.attempt(Certificates.PROBE), ClusterAccess::names),
@@ -62,9 +62,9 @@ public record ClusterAccess(
     }
 
     /**
-     * The members' parts together.
+     * Combines the members' data.
      *
-     * @param members what each said, by its name in the inventory, in that order
+     * @param members the data by inventory name, in inventory order
      */
     public static Reading<ClusterAccess> of(Map<String, Reading<OfMember>> members) {
         Map<Map<String, String>, List<String>> sayings = new LinkedHashMap<>();
@@ -88,7 +88,7 @@ public record ClusterAccess(
         }
         if (most.isEmpty()) {
             return Reading.unknown(
-                    "no member could tell: %s",
+                    "the access files could not be read on any member: %s",
                     silent.entrySet().stream()
                             .map(entry -> entry.getKey() + ": " + entry.getValue())
                             .collect(Collectors.joining("; ")));

@@ -13,28 +13,28 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The logins that failed on one node, over SSH and through the API, counted from its journal.
+ * The failed SSH and API logins on one node, counted from its journal.
  *
- * @param failures most frequent first
- * @param breaches passwords that were accepted after many that were not
- * @param unstopped who could guess a hundred times in an hour
- * @param since from when on the journal was read
- * @param left how many rows there were besides, with fewer failures each
+ * @param failures ordered by descending frequency
+ * @param breaches passwords that were accepted after many failures
+ * @param unstopped sources that made 100 attempts in an hour without being blocked
+ * @param since the start of the period that was read
+ * @param left the number of omitted rows, each with fewer failures
  */
 public record FailedLogins(
         List<Failure> failures, List<Breach> breaches, List<Guesser> unstopped, Instant since, int left) {
 
-    /** What a failure without an address or a known user has in their place. */
+    /** The placeholder for a missing address or an unknown user. */
     public static final String NOBODY = "-";
 
     /** The reserved address in the test lines that the fail2ban fix logs; they are not counted. */
     public static final String TEST_ADDRESS = "240.0.0.1";
 
-    /** By which door. */
+    /** The login method. */
     public enum Door {
         SSH("SSH"),
         API("web interface and API"),
-        /** A token; the journal has neither its name nor the address. */
+        /** An API token. The journal has neither its name nor the address. */
         TOKEN("API token");
 
         public final String words;
@@ -45,18 +45,26 @@ public record FailedLogins(
     }
 
     /**
-     * @param user a user that exists, or {@link #NOBODY}
-     * @param address where from, or {@link #NOBODY}
+     * The failures for one user from one address.
+     *
+     * @param user an existing user, or {@link #NOBODY}
+     * @param address the source address, or {@link #NOBODY}
      */
     public record Failure(Door door, String user, String address, long count, Instant first, Instant last) {}
 
     /**
-     * @param user who got in
-     * @param failures how many failed from that address within the hour before
+     * A successful login after many failures.
+     *
+     * @param user the user who logged in
+     * @param failures the failures from that address in the preceding hour
      */
     public record Breach(String user, String address, Instant time, long failures) {}
 
-    /** @param since the time of the first failure in the latest series of a hundred */
+    /**
+     * A source of password guessing.
+     *
+     * @param since the time of the first failure in the latest series of 100
+     */
     public record Guesser(Door door, String address, Instant since) {}
 
     private static final String SCRIPT = ScriptFile.beside(FailedLogins.class, "failed-logins.pl");
@@ -67,7 +75,11 @@ public record FailedLogins(
         unstopped = List.copyOf(unstopped);
     }
 
-    /** @param hours how far back */
+    /**
+     * Counts the failed logins.
+     *
+     * @param hours the length of the period
+     */
     public static Probe<FailedLogins> probe(int hours) {
         Probe<FailedLogins> probe = Probe.command(
                 "access.failed-logins",
@@ -111,7 +123,7 @@ public record FailedLogins(
         return sections.section(name)
                 .filter(Sections.Section::ok)
                 .map(Sections.Section::text)
-                .orElseThrow(() -> new IllegalArgumentException("the answer about failed logins lacks " + name))
+                .orElseThrow(() -> new IllegalArgumentException("the failed-login data lacks the section " + name))
                 .strip();
     }
 }

@@ -10,12 +10,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * What {@code log.pl} prints of a node's access log, as rows: a count that went on from an earlier one, and that one, are put
- * together. Each row is what the node said, and is judged by {@link AccessLog#parse} only.
+ * Merges an incremental count from {@code log.pl} with the earlier count that it continues. The rows are the node's raw
+ * output; only {@link AccessLog#parse} validates them.
  */
 final class LogCount {
 
-    /** Which file, how far, a sum of what stands there, and who logged in within the last minute. */
+    /** The file, the offset, a checksum of the text before it, and the logins of the last minute. */
     private static final Pattern END =
             Pattern.compile("\\d{1,20} \\d{1,18} \\d{1,12}(?: [0-9a-fA-F:.]{2,45}=\\d{1,4}){0,20}");
 
@@ -23,7 +23,7 @@ final class LogCount {
 
     private LogCount() {}
 
-    /** Where a count ended, for the script to go on from; nothing where it must not be gone on with. */
+    /** The position from which the script can continue; empty if the count must start over. */
     static String end(String count) {
         String end = "";
         for (String row : count.split("\n")) {
@@ -36,14 +36,14 @@ final class LogCount {
         return END.matcher(end).matches() ? end : "";
     }
 
-    /** An earlier count with a new one. */
+    /** Merges an earlier count with a new one. */
     static String together(String before, String now) {
         Optional<String> first = now.lines()
                 .filter(row -> row.startsWith("continued\t"))
                 .map(row -> row.substring(10))
                 .findFirst();
         if (first.isEmpty()) {
-            // The log that was counted is gone: all was counted again.
+            // The counted log file is gone, so everything was counted again.
             return now;
         }
         List<String> earlier = before.lines()
@@ -56,7 +56,7 @@ final class LogCount {
         List<String> rows = new ArrayList<>();
         for (String row : earlier) {
             switch (row) {
-                // Of the first day a part was missing: it stays so as long as that day is told.
+                // The first day was incomplete, which remains true as long as that day is included.
                 case "partly" -> {
                     if (!forgotten) {
                         rows.add(row);
@@ -98,7 +98,7 @@ final class LogCount {
         };
     }
 
-    /** A row of what is there already is added to it. */
+    /** Adds a row, summing it with an existing row that has the same key. */
     private static void add(Map<String, List<String>> sums, String row) {
         String[] field = row.split("\t", -1);
         int keys = field[0].equals("day") ? 2 : 4;

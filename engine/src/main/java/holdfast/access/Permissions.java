@@ -18,14 +18,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a user or token may do at a path, exactly as Proxmox VE finds it out, with the entries that it comes from
+ * Computes the effective permissions of a user or token exactly as Proxmox VE does, with the entries that grant them
  * (pve-access-control: {@code roles()} in AccessControl.pm, {@code permissions()} in RPCEnvironment.pm).
  *
- * <p>From the root down, an entry for the token itself, else for the user, else for the user's groups together, replaces
- * everything that came from above. {@code NoAccess} among what is left leaves nothing. What is granted on the pool of a
- * guest or storage is added. A token with privilege separation has what both it and its user have.
+ * <p>From the root down, the entries for the token, or else the user, or else the user's groups replace everything
+ * inherited from above. If the remaining roles include {@code NoAccess}, there are no privileges. Roles on the pool of
+ * a guest or storage are added. A token with privilege separation has only the privileges that its user also has.
  *
- * <p>Not for use by several threads at once.
+ * <p>Not thread-safe.
  */
 public final class Permissions {
 
@@ -58,18 +58,18 @@ public final class Permissions {
         poolsOf.computeIfAbsent(path, p -> new ArrayList<>()).add(pool);
     }
 
-    /** What it is computed from. */
+    /** The underlying user.cfg. */
     public UserConfig config() {
         return config;
     }
 
     /**
-     * A role that a subject has at a path.
+     * A role that a subject has on a path.
      *
      * @param role its name
-     * @param propagate whether it also counts below; never for one that comes from a pool
-     * @param grants the entries that it comes from; empty for what {@code root@pam} has by itself
-     * @param pool the pool through which it comes
+     * @param propagate whether it also applies below the path; never for a role inherited from a pool
+     * @param grants the entries that grant it; empty for the implicit role of {@code root@pam}
+     * @param pool the pool that it is inherited from
      */
     public record Held(String role, boolean propagate, List<Grant> grants, Optional<String> pool) {
         public Held {
@@ -77,28 +77,27 @@ public final class Permissions {
         }
 
         /**
-         * {@code / by acl line 14}, with the group or pool that it comes through. The line is a measurement: somebody
-         * else's line above moves it, and nothing has changed.
+         * Describes the origin, such as {@code / (user.cfg line 14)}, with the group or pool that it is inherited from.
          */
         public String source() {
             if (grants.isEmpty()) {
-                return "/, which root@pam has by itself";
+                return "/ (implicit for root@pam)";
             }
             Grant first = grants.get(0);
-            return "%s by acl line %s%s%s"
+            return "%s (user.cfg line %s%s%s)"
                     .formatted(
                             first.path(),
                             first.line(),
-                            first.subject().kind() == Principal.Kind.GROUP ? " for " + first.subject() : "",
-                            pool.map(name -> ", through pool " + name).orElse(""));
+                            first.subject().kind() == Principal.Kind.GROUP ? ", via " + first.subject() : "",
+                            pool.map(name -> ", via pool " + name).orElse(""));
         }
     }
 
     /**
-     * What a subject has at a path.
+     * A subject's effective permissions on a path.
      *
-     * @param roles the roles that count there, by name; for a token with privilege separation its own
-     * @param privileges privileges, and whether each is also had below
+     * @param roles the roles that apply, by name; for a token with privilege separation, its own
+     * @param privileges the privileges, and whether each propagates
      */
     public record Effective(SortedMap<String, Held> roles, SortedMap<String, Boolean> privileges) {
         public Effective {
@@ -110,7 +109,7 @@ public final class Permissions {
             return privileges.containsKey(privilege);
         }
 
-        /** Whether, held on {@code /}, it leads to every right. */
+        /** Whether these privileges, held on {@code /}, lead to all others. */
         boolean isAdministrative() {
             return privileges.entrySet().stream()
                     .anyMatch(held -> Privileges.areAdministrativeOnRoot(Set.of(held.getKey()), held.getValue()));
@@ -118,10 +117,10 @@ public final class Permissions {
     }
 
     /**
-     * What a user or token may do at a path, whether or not it is enabled.
+     * Computes a subject's permissions on a path, whether or not the account is enabled.
      *
-     * @param subject a user or token; a group has what its members get from it alone
-     * @param path normalised, such as {@code /vms/100}
+     * @param subject a user or token; for a group, what membership in it alone grants
+     * @param path a normalized path, such as {@code /vms/100}
      */
     public Effective at(Principal subject, String path) {
         if (subject.kind() == Principal.Kind.TOKEN) {
@@ -139,7 +138,7 @@ public final class Permissions {
         return subject.equals(Principal.user(UserConfig.ROOT)) ? everything() : computed(subject, path);
     }
 
-    /** Whether a user, token or group can give itself every right by what it has on {@code /}. */
+    /** Whether a subject's permissions on {@code /} let it obtain all privileges. */
     public boolean isAdministrator(Principal subject) {
         return at(subject, "/").isAdministrative();
     }
@@ -163,7 +162,7 @@ public final class Permissions {
 
     private Effective computed(Principal subject, String path) {
         SortedMap<String, Held> roles = walk(subject, path);
-        // NoAccess on the guest itself outweighs its pool; NoAccess on the pool outweighs the guest.
+        // NoAccess on the guest overrides its pool, and NoAccess on the pool overrides the guest.
         if (!roles.containsKey(Privileges.NO_ACCESS)) {
             SortedMap<String, Held> pooled = new TreeMap<>();
             for (Pool pool : poolsOf.getOrDefault(path, List.of())) {
@@ -195,7 +194,7 @@ public final class Permissions {
         return new Effective(roles, privileges);
     }
 
-    /** The path's own entries, and those above it that nothing below replaces; without pools. */
+    /** The roles from the path's own entries or inherited from above, without pools. */
     private SortedMap<String, Held> walk(Principal subject, String path) {
         SortedMap<String, Held> roles = new TreeMap<>();
         for (String level : levels(path)) {
@@ -231,7 +230,7 @@ public final class Permissions {
                         new Held(grant.role(), grant.propagate(), List.of(grant), Optional.empty()),
                         (one, other) -> new Held(
                                 one.role(),
-                                // Of several groups, which of them says whether it counts below is left to chance.
+                                // With several groups, it is undefined which one determines the propagation.
                                 one.propagate() || other.propagate(),
                                 plus(one.grants(), other.grants()),
                                 Optional.empty()));
@@ -246,7 +245,7 @@ public final class Permissions {
         return all;
     }
 
-    /** {@code /}, {@code /vms}, {@code /vms/100}. */
+    /** A path and its ancestors, such as {@code /}, {@code /vms}, {@code /vms/100}. */
     static List<String> levels(String path) {
         List<String> levels = new ArrayList<>();
         levels.add("/");
@@ -260,7 +259,7 @@ public final class Permissions {
     }
 
     /**
-     * The paths that {@code pveum user permissions} lists: the top ones, those with an ACL, and what is in a pool
+     * The paths that {@code pveum user permissions} lists: top-level paths, paths with an ACL, and pool members
      * (RPCEnvironment.pm, {@code get_effective_permissions}).
      */
     public SortedSet<String> listedPaths() {
@@ -272,13 +271,13 @@ public final class Permissions {
         return Collections.unmodifiableSortedSet(listed);
     }
 
-    /** Whether a user or token has a privilege at any of these. */
+    /** Whether a user or token has a privilege on any listed path. */
     public boolean mayAnything(Principal subject) {
         return listedPaths().stream()
                 .anyMatch(path -> !at(subject, path).privileges().isEmpty());
     }
 
-    /** What {@code pveum user permissions} prints: privileges by path, paths without any left out. */
+    /** The output of {@code pveum user permissions}: privileges by path, omitting paths without any. */
     public SortedMap<String, SortedMap<String, Boolean>> listed(Principal subject) {
         SortedMap<String, SortedMap<String, Boolean>> all = new TreeMap<>();
         for (String path : listedPaths()) {
@@ -290,7 +289,7 @@ public final class Permissions {
         return all;
     }
 
-    /** The users that a group or token or user stands for: members, owner, itself. */
+    /** The users that a subject represents: a group's members, a token's user, or the user itself. */
     public SortedSet<String> usersBehind(Principal subject) {
         return switch (subject.kind()) {
             case USER, TOKEN -> new TreeSet<>(List.of(subject.owner()));

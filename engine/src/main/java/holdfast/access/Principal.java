@@ -6,20 +6,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Whom an ACL entry is about (pve-access-control, AccessControl.pm and Auth/Plugin.pm).
+ * The subject of an ACL entry (pve-access-control, AccessControl.pm and Auth/Plugin.pm).
  *
- * @param kind what it is
+ * @param kind its type
  * @param id {@code alice@pve}, {@code ops} or {@code ci@pve!deploy}
  */
 public record Principal(Kind kind, String id) implements Comparable<Principal> {
 
-    /** What an ACL entry can be about. */
+    /** The type of subject. */
     public enum Kind {
         USER,
         GROUP,
         TOKEN;
 
-        /** As {@code pveum acl list} calls it. */
+        /** The name that {@code pveum acl list} uses. */
         public String label() {
             return name().toLowerCase(java.util.Locale.ROOT);
         }
@@ -47,7 +47,10 @@ public record Principal(Kind kind, String id) implements Comparable<Principal> {
         return new Principal(Kind.TOKEN, id);
     }
 
-    /** A subject as ACL entries and options spell it: {@code @group}, {@code user@realm}, {@code user@realm!token}. */
+    /**
+     * Parses a subject as written in ACL entries and options: {@code @group}, {@code user@realm} or
+     * {@code user@realm!token}.
+     */
     public static Optional<Principal> parse(String text) {
         if (text.startsWith("@") && isGroup(text.substring(1))) {
             return Optional.of(group(text.substring(1)));
@@ -58,33 +61,33 @@ public record Principal(Kind kind, String id) implements Comparable<Principal> {
         return isToken(text) ? Optional.of(token(text)) : Optional.empty();
     }
 
-    /** Whether Proxmox VE takes it for a user's id: {@code name@realm}, 3 to 64 characters. */
+    /** Whether the text is a valid user id: {@code name@realm}, 3 to 64 characters. */
     public static boolean isUser(String text) {
         return text.length() >= 3 && text.length() <= 64 && USER.matcher(text).matches();
     }
 
-    /** Whether it is a token's full id. */
+    /** Whether the text is a valid full token id. */
     public static boolean isToken(String text) {
         return TOKEN.matcher(text).matches();
     }
 
-    /** Whether it is a name of a group, or of a role. */
+    /** Whether the text is a valid group or role name. */
     public static boolean isGroup(String text) {
         return NAME.matcher(text).matches();
     }
 
-    /** Whether it is the name of a realm, or a token's own name. */
+    /** Whether the text is a valid realm name, or token name without its user. */
     public static boolean isRealm(String text) {
         return REALM_NAME.matcher(text).matches();
     }
 
-    /** The user that a token belongs to; a user's own id. */
+    /** The id of a token's user, or a user's own id. */
     public String owner() {
         Matcher matcher = TOKEN.matcher(id);
         return kind == Kind.TOKEN && matcher.matches() ? matcher.group(1) : id;
     }
 
-    /** A token's own name, without its user; empty otherwise. */
+    /** A token's name without its user; empty for other subjects. */
     public String tokenName() {
         Matcher matcher = TOKEN.matcher(id);
         return kind == Kind.TOKEN && matcher.matches() ? matcher.group(2) : "";
@@ -96,7 +99,7 @@ public record Principal(Kind kind, String id) implements Comparable<Principal> {
         return kind == Kind.GROUP ? "" : user.substring(user.lastIndexOf('@') + 1);
     }
 
-    /** As ACL entries spell it: groups with an {@code @} before them. */
+    /** The form used in ACL entries, in which groups start with {@code @}. */
     @Override
     public String toString() {
         return kind == Kind.GROUP ? "@" + id : id;

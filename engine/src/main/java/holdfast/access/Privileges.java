@@ -10,19 +10,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The privileges that a release of Proxmox VE knows, and its built-in roles (pve-access-control, AccessControl.pm:
- * {@code $privgroups}, {@code create_roles}; 8.2.3 and 9.1.1).
+ * The privileges and built-in roles of a Proxmox VE release (pve-access-control, AccessControl.pm: {@code $privgroups},
+ * {@code create_roles}; 8.2.3 and 9.1.1).
  */
 public final class Privileges {
-    /** The role that denies; it has no privileges. */
+    /** The role that denies access; it has no privileges. */
     public static final String NO_ACCESS = "NoAccess";
 
     /** The role that has every privilege. */
     public static final String ADMINISTRATOR = "Administrator";
 
     /**
-     * Privileges with which one can give oneself the others, on {@code /} at least: to change ACLs, to change the
-     * nodes, to add a realm of one's own.
+     * Privileges that lead to all others, at least on {@code /}: modifying ACLs, modifying nodes, and adding realms.
      */
     public static final SortedSet<String> ADMINISTRATIVE = Collections.unmodifiableSortedSet(
             new TreeSet<>(List.of("Permissions.Modify", "Realm.Allocate", "Sys.Modify")));
@@ -30,7 +29,7 @@ public final class Privileges {
     /** libpve-access-control before 9.0.2. */
     public static final Privileges PVE_8 = new Privileges(List.of("VM.Monitor"), List.of(), List.of());
 
-    /** libpve-access-control 9.0.2 and newer: the guest agent has privileges of its own, VM.Monitor is gone. */
+    /** libpve-access-control 9.0.2 and later, which adds guest agent privileges and removes VM.Monitor. */
     public static final Privileges PVE_9 = new Privileges(
             List.of("VM.GuestAgent.Unrestricted", "VM.Replicate"),
             List.of("VM.GuestAgent.FileRead", "VM.GuestAgent.FileSystemMgmt", "VM.GuestAgent.FileWrite"),
@@ -93,7 +92,10 @@ public final class Privileges {
         return list;
     }
 
-    /** As Proxmox VE makes its roles: an administrator's, a user's where there is something to use, an auditor's. */
+    /**
+     * Builds a category's roles as Proxmox VE does: an admin role, a user role if there are user privileges, and the
+     * auditor role.
+     */
     private void category(
             String name, List<String> root, List<String> administrators, List<String> users, List<String> auditors) {
         for (List<String> group : List.of(root, administrators, users, auditors)) {
@@ -117,17 +119,17 @@ public final class Privileges {
     }
 
     /**
-     * The table of an installed libpve-access-control.
+     * Returns the privileges of a libpve-access-control version.
      *
      * @param version such as {@code 8.2.3} or {@code 9.0.2~1}
-     * @throws IllegalArgumentException when it does not begin with a number
+     * @throws IllegalArgumentException if the version does not start with a number
      */
     public static Privileges of(String version) {
         java.util.regex.Matcher matcher = java.util.regex.Pattern.compile(
                         "(\\d{1,4})(?:\\.(\\d{1,4}))?(?:\\.(\\d{1,4}))?.*")
                 .matcher(version);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("not a version of libpve-access-control: " + version);
+            throw new IllegalArgumentException("invalid libpve-access-control version: " + version);
         }
         int major = Integer.parseInt(matcher.group(1));
         int minor = matcher.group(2) == null ? 0 : Integer.parseInt(matcher.group(2));
@@ -153,17 +155,17 @@ public final class Privileges {
         return roles.containsKey(role);
     }
 
-    /** Whether a set of privileges holds one of {@link #ADMINISTRATIVE}. */
+    /** Whether the privileges include one of {@link #ADMINISTRATIVE}. */
     public static boolean areAdministrative(Set<String> privileges) {
         return ADMINISTRATIVE.stream().anyMatch(privileges::contains);
     }
 
     /**
-     * Whether privileges that are held on {@code /} lead to all others. Only a change of the ACL is asked for on {@code /}
-     * itself; roles, realms and nodes have paths of their own, where an entry that does not count below gives nothing
-     * (pve-access-control, API2/ACL.pm, Role.pm, Domains.pm).
+     * Whether privileges held on {@code /} lead to all others. Only ACL changes are checked on {@code /} itself. Roles,
+     * realms and nodes have their own paths, which a non-propagating entry does not cover (pve-access-control,
+     * API2/ACL.pm, Role.pm, Domains.pm).
      *
-     * @param below whether they are held below {@code /}, too
+     * @param below whether the privileges propagate
      */
     public static boolean areAdministrativeOnRoot(Set<String> privileges, boolean below) {
         return below ? areAdministrative(privileges) : privileges.contains("Permissions.Modify");

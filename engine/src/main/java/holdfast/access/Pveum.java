@@ -4,32 +4,32 @@ import holdfast.text.Shell;
 import java.util.List;
 
 /**
- * The commands of Proxmox's own tool that change tokens and their ACLs (pveum(1)): full names of commands and options,
- * every value quoted, and a character set in which a comment stays what it is.
+ * Builds the pveum(1) commands that change tokens and their ACLs, with full command and option names, every value
+ * quoted, and a locale that preserves comments.
  */
 public final class Pveum {
 
-    /** Without it Perl takes an argument's bytes for something else, and user.cfg keeps the damage. */
+    /** Without this locale, Perl misreads non-ASCII arguments and stores them corrupted in user.cfg. */
     public static final String LOCALE = "LC_ALL=C.UTF-8 ";
 
-    /** Changes nothing, and writes {@code user.cfg} with what Proxmox VE makes of it: every change does. */
+    /** Changes nothing, but makes Proxmox VE rewrite {@code user.cfg}, as every modification does. */
     public static final String WRITE_ANEW = LOCALE + "pveum user modify root@pam";
 
     private Pveum() {}
 
-    // As one types them.
+    // Commands for manual use.
 
-    /** @param options as they are typed */
+    /** Returns the command with these shell-quoted options. */
     public static String addToken(String user, String name, String options) {
         return token("add", user, name) + " " + options;
     }
 
-    /** @param options as they are typed */
+    /** Returns the command with these shell-quoted options. */
     public static String modifyToken(String user, String name, String options) {
         return token("modify", user, name) + " " + options;
     }
 
-    /** Deletes a token with its secret; {@code remove} is understood by all releases, {@code delete} is newer. */
+    /** Deletes a token and its secret. All releases support {@code remove}; {@code delete} is newer. */
     public static String removeToken(String user, String name) {
         return token("remove", user, name);
     }
@@ -38,18 +38,18 @@ public final class Pveum {
         return "pveum user token %s %s %s".formatted(verb, Shell.quote(user), Shell.quote(name));
     }
 
-    /** Gives a role; doing it twice changes nothing. */
+    /** Assigns a role. The command is idempotent. */
     public static String modifyAcl(String path, Principal subject, String role, boolean propagate) {
         return "pveum acl modify %s %s%s"
                 .formatted(Shell.quote(path), holder(subject, role), propagate ? "" : " --propagate 0");
     }
 
-    /** Takes a role away. */
+    /** Removes a role assignment. */
     public static String deleteAcl(String path, Principal subject, String role) {
         return "pveum acl delete %s %s".formatted(Shell.quote(path), holder(subject, role));
     }
 
-    /** The options that say whose entry it is, and of which role. */
+    /** The options that specify an entry's subject and role. */
     public static String holder(Principal subject, String role) {
         String option = switch (subject.kind()) {
             case USER -> "--users";
@@ -59,10 +59,10 @@ public final class Pveum {
         return "%s %s --roles %s".formatted(option, Shell.quote(subject.id()), Shell.quote(role));
     }
 
-    // As holdfast runs them.
+    // Commands that holdfast runs.
 
     /**
-     * Makes a token; its secret is in the JSON that is printed.
+     * Creates a token. The JSON output contains its secret.
      *
      * @param token its full id
      * @param expires seconds since 1970, 0 for never
@@ -85,7 +85,10 @@ public final class Pveum {
         return LOCALE + removeToken(token.owner(), token.tokenName());
     }
 
-    /** Whether {@code user.cfg} has the token: its names are in Latin-1, or in UTF-8 where a letter of any is beyond that. */
+    /**
+     * A command that tests whether {@code user.cfg} has the token. The file's names are in Latin-1, or in UTF-8 if any
+     * character is outside Latin-1.
+     */
     public static String there(Principal token) {
         String line = "token:" + token.id() + ":";
         String latin1 = Shell.quoteLatin1(line);
@@ -104,7 +107,7 @@ public final class Pveum {
         return LOCALE + deleteAcl(path, subject, role);
     }
 
-    /** The commands that give a token what another one was given. */
+    /** The commands that copy these entries to a token. */
     public static List<String> grants(Principal token, List<UserConfig.Grant> grants) {
         return grants.stream()
                 .map(grant -> grant(grant.path(), token, grant.role(), grant.propagate()))

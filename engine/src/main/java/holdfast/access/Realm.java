@@ -10,17 +10,18 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A way to log in, from {@code /etc/pve/domains.cfg} (pve-access-control, Auth/*.pm; pve-common, SectionConfig.pm).
+ * An authentication realm from {@code /etc/pve/domains.cfg} (pve-access-control, Auth/*.pm; pve-common,
+ * SectionConfig.pm).
  *
  * @param name such as {@code pam}
  * @param type {@code pam}, {@code pve}, {@code ldap}, {@code ad} or {@code openid}
- * @param options those without secrets, as the file has them
+ * @param options the non-secret options, as written in the file
  */
 public record Realm(String name, String type, Map<String, String> options) {
 
     /**
-     * The options that may leave the node; all others stay there, since {@code client-key} is a secret and so may be
-     * what comes after us. Of {@code tfa} only the type goes: the rest is the key of a Yubico account, and where to ask.
+     * The only options that may leave the node: {@code client-key} is a secret, and future options may be too. Of
+     * {@code tfa}, only the type is collected; the rest is a Yubico API key and URL.
      */
     static final List<String> TOLD = List.of(
             "autocreate",
@@ -40,7 +41,7 @@ public record Realm(String name, String type, Map<String, String> options) {
             "username-claim",
             "verify");
 
-    /** Types that Proxmox VE knows; it skips a section of any other. */
+    /** The types that Proxmox VE supports. It skips sections of any other type. */
     static final List<String> TYPES = List.of("ad", "ldap", "openid", "pam", "pve");
 
     private static final Set<String> SWITCHES = Set.of("autocreate", "case-sensitive", "default", "secure", "verify");
@@ -51,7 +52,7 @@ public record Realm(String name, String type, Map<String, String> options) {
         options = Collections.unmodifiableMap(new TreeMap<>(options));
     }
 
-    /** All realms by name; {@code pam} and {@code pve} are there without a line. */
+    /** Parses all realms, by name. {@code pam} and {@code pve} exist even without a section. */
     public static Map<String, Realm> parse(String text) {
         Map<String, Realm> realms = new TreeMap<>();
         for (SectionConfig.Section section : SectionConfig.parse(text)) {
@@ -61,7 +62,7 @@ public record Realm(String name, String type, Map<String, String> options) {
                 realms.put(section.name(), new Realm(section.name(), section.type(), options));
             }
         }
-        // Their types are forced, whatever the file calls them.
+        // Their types are fixed, regardless of the file.
         for (String always : List.of("pam", "pve")) {
             realms.merge(
                     always,
@@ -71,7 +72,10 @@ public record Realm(String name, String type, Map<String, String> options) {
         return Collections.unmodifiableMap(realms);
     }
 
-    /** The first that Proxmox VE takes counts: it does not take {@code verify yes}, and leaves out what follows a good one. */
+    /**
+     * The first valid value applies. Proxmox VE rejects {@code verify yes}, and ignores repetitions after a valid
+     * value.
+     */
     private static void option(String key, String given, Map<String, String> options) {
         boolean on = SWITCHES.contains(key);
         String value = given.isEmpty() && on ? "1" : given;
@@ -97,12 +101,12 @@ public record Realm(String name, String type, Map<String, String> options) {
         return Optional.ofNullable(options.get(key));
     }
 
-    /** Whether an option is switched on. */
+    /** Whether an option is enabled. */
     public boolean flag(String key) {
         return option(key).filter(value -> value.equals("1")).isPresent();
     }
 
-    /** The kind of second factor that everybody in the realm has to have: {@code oath} or {@code yubico}. */
+    /** The type of second factor that the realm enforces: {@code oath} or {@code yubico}. */
     public Optional<String> requiredFactor() {
         return option("tfa").flatMap(Realm::factor);
     }
@@ -112,7 +116,10 @@ public record Realm(String name, String type, Map<String, String> options) {
         return type.equals("ldap") || type.equals("ad");
     }
 
-    /** How a directory server is spoken to: {@code ldap} (clear text, the default), {@code ldaps}, {@code ldap+starttls}. */
+    /**
+     * The connection mode for the directory server: {@code ldap} (unencrypted, the default), {@code ldaps} or
+     * {@code ldap+starttls}.
+     */
     public String mode() {
         return option("mode").orElseGet(() -> flag("secure") ? "ldaps" : "ldap");
     }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Who has which second factor, from the shape of {@code /etc/pve/priv/tfa.cfg}: its seeds, keys and hashes never leave
+ * The users' second factors, from a summary of {@code /etc/pve/priv/tfa.cfg}. Its seeds, keys and hashes never leave
  * the node (proxmox-tfa; pve-access-control, TFA.pm).
  *
  * @param users by id
@@ -19,24 +19,25 @@ public record SecondFactors(Map<String, OfUser> users) {
      * One factor.
      *
      * @param type {@code totp}, {@code webauthn}, {@code yubico}, {@code u2f} or {@code recovery}
-     * @param enabled whether it is asked for
-     * @param created seconds since 1970, 0 where it is not known
-     * @param left recovery keys that are not used up; 1 for every other kind
+     * @param enabled whether it can be used to log in
+     * @param created seconds since 1970, or 0 if unknown
+     * @param left the number of unused recovery keys; 1 for all other types
      */
     public record Factor(String type, boolean enabled, long created, int left) {}
 
     /**
      * The factors of one user.
      *
-     * @param totpLocked too many wrong codes: TOTP is refused until a recovery key was used or it is unlocked
-     * @param lockedUntil seconds since 1970 until which all factors are refused, 0 for not at all
+     * @param totpLocked whether TOTP is locked after too many wrong codes, until a recovery key is used or it is
+     *     unlocked
+     * @param lockedUntil the end of a lockout of all factors, in seconds since 1970, or 0
      */
     public record OfUser(List<Factor> factors, boolean totpLocked, long lockedUntil) {
         public OfUser {
             factors = List.copyOf(factors);
         }
 
-        /** Whether a second factor is asked for at all: recovery keys alone count too. */
+        /** Whether logins require a second factor. Recovery keys alone count too. */
         public boolean active() {
             return factors.stream().anyMatch(factor -> factor.enabled() && factor.left() > 0);
         }
@@ -53,7 +54,7 @@ public record SecondFactors(Map<String, OfUser> users) {
         }
     }
 
-    /** The rows of the known types of factor. */
+    /** The expected rows for the known factor types. */
     public static final String LINES = "lock\\t.*|factor\\t\\S+\\t(?:totp|webauthn|yubico|u2f|x|recovery)\\t.*";
 
     public static final OfUser NONE = new OfUser(List.of(), false, 0);
@@ -62,7 +63,7 @@ public record SecondFactors(Map<String, OfUser> users) {
         users = Collections.unmodifiableMap(new TreeMap<>(users));
     }
 
-    /** The same, with the users' names as they are meant. */
+    /** Returns a copy with the user names converted. */
     SecondFactors named(UnaryOperator<String> meant) {
         Map<String, OfUser> renamed = new TreeMap<>();
         users.forEach((user, factors) -> renamed.put(meant.apply(user), factors));
@@ -74,10 +75,10 @@ public record SecondFactors(Map<String, OfUser> users) {
     }
 
     /**
-     * Reads the lines that the node's own script makes of the file: tab-separated, {@code lock USER TOTP UNTIL} and
-     * {@code factor USER TYPE ENABLED CREATED LEFT}.
+     * Parses the tab-separated summary from the node script: {@code lock USER TOTP UNTIL} and {@code factor USER TYPE
+     * ENABLED CREATED LEFT}.
      *
-     * @throws IllegalArgumentException when a line is none of these
+     * @throws IllegalArgumentException if a line has another format
      */
     static SecondFactors parse(String shape) {
         Map<String, List<Factor>> factors = new TreeMap<>();
@@ -95,7 +96,7 @@ public record SecondFactors(Map<String, OfUser> users) {
                         .add(new Factor(field[2], field[3].equals("1"), number(field[4]), (int)
                                 Math.min(1000, number(field[5]))));
             } else {
-                throw new IllegalArgumentException("the shape of tfa.cfg has a line that is none");
+                throw new IllegalArgumentException("the summary of tfa.cfg contains an invalid line");
             }
         }
         Map<String, OfUser> users = new TreeMap<>();
@@ -108,7 +109,7 @@ public record SecondFactors(Map<String, OfUser> users) {
 
     private static long number(String text) {
         if (!text.matches("\\d{1,15}")) {
-            throw new IllegalArgumentException("the shape of tfa.cfg has a number that is none");
+            throw new IllegalArgumentException("the summary of tfa.cfg contains an invalid number");
         }
         return Long.parseLong(text);
     }

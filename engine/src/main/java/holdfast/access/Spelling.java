@@ -10,16 +10,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How users' names outside of ASCII are written. To Proxmox VE each byte of user.cfg is a character (pve-cluster,
- * {@code cfs_read_file}; pve-common, {@code file_set_contents}): a name in Latin-1 is what it looks like, and one in UTF-8,
- * as a synchronised directory leaves it, has two strange characters for each letter. A person writes the same for both.
- * So does holdfast, unless one file has both: then they are two users, and the second keeps its strange name.
+ * Handles non-ASCII user names. Proxmox VE reads each byte of user.cfg as one character (pve-cluster,
+ * {@code cfs_read_file}; pve-common, {@code file_set_contents}). A Latin-1 name therefore reads correctly, while a
+ * UTF-8 name, as written by a directory sync, has two garbled characters per letter. holdfast shows both as an operator
+ * would type them. If a file contains both forms, they are different users, and the UTF-8 one keeps its garbled name.
  */
 final class Spelling {
 
     private final Set<String> names = new HashSet<>();
 
-    /** @param text of the file, a character for each byte */
+    /**
+     * Collects the non-ASCII names.
+     *
+     * @param text the file's content, one character per byte
+     */
     Spelling(String text) {
         if (!isPlain(text)) {
             for (String word : text.split("[\\s:/,;]+")) {
@@ -34,7 +38,7 @@ final class Spelling {
         return text.chars().allMatch(character -> character < 0x80);
     }
 
-    /** What a person writes for a user's or token's id as Proxmox VE has it. */
+    /** Converts a user or token id from Proxmox VE's form to the readable one. */
     String readable(String id) {
         int at = id.lastIndexOf('@') + 1;
         return utf8(id.substring(0, at))
@@ -43,12 +47,12 @@ final class Spelling {
                 .orElse(id);
     }
 
-    /** The same where nothing tells what else there is. */
+    /** Like {@link #readable}, when the other names are unknown. */
     static String likely(String id) {
         return utf8(id).orElse(id);
     }
 
-    /** The text that its characters are the bytes of; empty where they are none, or are plain ASCII. */
+    /** Decodes the characters as UTF-8 bytes; empty if they are invalid or plain ASCII. */
     private static Optional<String> utf8(String bytes) {
         if (isPlain(bytes) || bytes.chars().anyMatch(character -> character > 0xff)) {
             return Optional.empty();

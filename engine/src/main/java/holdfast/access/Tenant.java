@@ -3,13 +3,13 @@ package holdfast.access;
 import java.util.List;
 
 /**
- * Somebody who shares a cluster with others, and what is theirs.
+ * A party that shares a cluster with others, and its resources.
  *
- * @param name as reports call it
+ * @param name its name in reports
  * @param members groups, users and tokens
- * @param pools pools with all that is in them and in the pools below
- * @param storages storages they may use
- * @param paths further ACL paths, with all below them
+ * @param pools its pools, including their members and nested pools
+ * @param storages the storages that it may use
+ * @param paths additional ACL paths, including everything below them
  */
 public record Tenant(
         String name, List<Principal> members, List<String> pools, List<String> storages, List<String> paths) {

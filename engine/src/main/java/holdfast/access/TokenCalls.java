@@ -12,23 +12,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How regularly a token and its successors were used, from one node's access log: one client behind an address may have
- * moved to a new token while another has not, and only the kinds of their calls and the times between them tell.
+ * How regularly a token and its successors were used, from one node's access log. Of two clients behind one address,
+ * only one may have switched to the new token; only their request types and intervals distinguish them.
  *
- * @param calls a row for each token, address and kind of call that was let in
- * @param cut whether there were more rows than are kept
- * @param now the node's own time, which the log is written by
+ * @param calls one row per token, address and type of authenticated request
+ * @param cut whether rows were dropped because of the row limit
+ * @param now the node's time, which the log uses
  */
 public record TokenCalls(List<Kind> calls, boolean cut, Instant now) {
 
     /**
-     * Calls of one kind.
+     * Requests of one type.
      *
      * @param token the token's id
-     * @param address where they came from; an IPv4 address without {@code ::ffff:}
-     * @param request method and path; a star stands for each number, and nothing of what is behind a question mark is there
-     * @param times how many there were
-     * @param longest between one and the next; zero where there was one
+     * @param address the source address; IPv4 without {@code ::ffff:}
+     * @param request the method and path, with each number replaced by a star and without the query string
+     * @param times the number of requests
+     * @param longest the longest interval between two requests; zero for a single request
      */
     public record Kind(
             String token, String address, String request, long times, Instant first, Instant last, Duration longest) {}
@@ -42,7 +42,11 @@ public record TokenCalls(List<Kind> calls, boolean cut, Instant now) {
         calls = List.copyOf(calls);
     }
 
-    /** @param family the token's name without the number of a rotation: {@code ci} for {@code ci-r2} */
+    /**
+     * Counts the requests of a token family.
+     *
+     * @param family the token's name without the rotation number: {@code ci} for {@code ci-r2}
+     */
     public static Probe<TokenCalls> probe(String family) {
         return Probe.any(
                 "access.token-calls",
@@ -71,7 +75,7 @@ public record TokenCalls(List<Kind> calls, boolean cut, Instant now) {
                 case "now" -> now = Instant.ofEpochSecond(Long.parseLong(field[1]));
                 case "cut" -> cut = true;
                 case "bad" -> {
-                    return Reading.unknown("a part of /var/log/pveproxy/access.log could not be read");
+                    return Reading.unknown("part of /var/log/pveproxy/access.log could not be read");
                 }
                 case "end" -> ended = true;
                 default -> {}
@@ -79,10 +83,10 @@ public record TokenCalls(List<Kind> calls, boolean cut, Instant now) {
         }
         return ended
                 ? Reading.known(new TokenCalls(calls, cut, now))
-                : Reading.unknown("the calls in /var/log/pveproxy/access.log were cut off");
+                : Reading.unknown("the summary of /var/log/pveproxy/access.log is incomplete");
     }
 
-    /** Several members' logs as one: a client may ask one member now and another then. */
+    /** Merges the logs of several members, because a client may use any of them. */
     public static TokenCalls together(List<TokenCalls> logs) {
         Map<List<String>, Kind> all = new LinkedHashMap<>();
         logs.stream()
@@ -92,7 +96,7 @@ public record TokenCalls(List<Kind> calls, boolean cut, Instant now) {
         return new TokenCalls(
                 List.copyOf(all.values()),
                 logs.stream().anyMatch(TokenCalls::cut),
-                // Where members differ, nothing counts as quiet for too long.
+                // Use the earliest clock, so that no idle time is overestimated.
                 logs.stream().map(TokenCalls::now).min(Instant::compareTo).orElse(Instant.MIN));
     }
 

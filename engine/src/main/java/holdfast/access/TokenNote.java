@@ -9,14 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a token's comment tells of it, in words such as {@code owner=ops purpose="nightly backups" created=2026-10-01
- * rotated=2026-11-01}: Proxmox VE keeps neither, so holdfast writes and reads them there.
+ * A token's metadata, such as {@code owner=ops purpose="nightly backups" created=2026-10-01 rotated=2026-11-01}.
+ * Proxmox VE has no fields for it, so holdfast stores it in the token's comment.
  *
- * @param owner who answers for it
- * @param purpose what it is for
- * @param created the day on which it was first made
- * @param rotated the day on which it got the secret that it has
- * @param replaces the name of the user's token whose place it is about to take
+ * @param owner the responsible person or team
+ * @param purpose what it is used for
+ * @param created the date of its creation
+ * @param rotated the date of its current secret
+ * @param replaces the name of the same user's token that it is about to replace
  */
 public record TokenNote(
         Optional<String> owner,
@@ -28,7 +28,7 @@ public record TokenNote(
     private static final Pattern WORD =
             Pattern.compile("(?:^|[\\s,;])(owner|purpose|created|rotated|replaces)=(?:\"([^\"]*)\"|([^\\s,;\"]+))");
 
-    /** Reads a comment; words that are none of these are left alone. The first of each counts. */
+    /** Parses a comment, ignoring other text. The first occurrence of each key applies. */
     public static TokenNote of(String comment) {
         Map<String, String> words = new LinkedHashMap<>();
         Matcher matcher = WORD.matcher(comment);
@@ -54,12 +54,12 @@ public record TokenNote(
         }
     }
 
-    /** The day since which its secret is the same, as far as it is known. */
+    /** The date of the current secret, if known. */
     public Optional<LocalDate> secretSince() {
         return rotated.or(() -> created);
     }
 
-    /** The comment that says this. */
+    /** Formats the metadata as a comment. */
     public String comment() {
         StringBuilder text = new StringBuilder();
         owner.ifPresent(value -> word(text, "owner", value));

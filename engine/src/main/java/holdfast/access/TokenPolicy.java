@@ -46,7 +46,7 @@ public record TokenPolicy(
         };
     }
 
-    /** The wanted lifetime, shortened to what the policy accepts. */
+    /** The requested lifetime, shortened to what the policy accepts. */
     public Duration limit(Duration wanted) {
         long allowed = maxLifetime - Math.min(CLOCK_MARGIN, maxLifetime / 2);
         return maxLifetime == 0 || wanted.toSeconds() <= allowed ? wanted : Duration.ofSeconds(allowed);

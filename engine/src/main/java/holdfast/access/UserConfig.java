@@ -19,18 +19,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * {@code /etc/pve/user.cfg} as Proxmox VE understands it (pve-access-control, AccessControl.pm,
- * {@code parse_user_config}): in order, a later line over an earlier one, and without what Proxmox VE drops.
+ * {@code /etc/pve/user.cfg} as Proxmox VE parses it (pve-access-control, AccessControl.pm, {@code parse_user_config}):
+ * later lines override earlier ones, and invalid input is dropped.
  *
- * @param release whose privileges and built-in roles it is read with
- * @param users by id; {@code root@pam} is always there, enabled when no line speaks of it
+ * @param release the privileges and built-in roles used for parsing
+ * @param users by id; {@code root@pam} is always present, and enabled if it has no line
  * @param tokens by full id
  * @param groups by name
- * @param pools by name; a nested pool's parents are always there
- * @param roles built-in ones and the file's own
- * @param grants the entries of the ACL that count, in the order of the file
- * @param dropped what Proxmox VE leaves out, and why
- * @param ownNames the users whom Proxmox VE itself, and so each command, knows by another name; see {@link Spelling}
+ * @param pools by name; a nested pool's parents are always present
+ * @param roles built-in and custom roles
+ * @param grants the valid ACL entries, in file order
+ * @param dropped the input that Proxmox VE ignores, with the reasons
+ * @param ownNames the user names that Proxmox VE and its commands spell differently; see {@link Spelling}
  */
 public record UserConfig(
         Privileges release,
@@ -43,15 +43,15 @@ public record UserConfig(
         List<Dropped> dropped,
         SortedMap<String, String> ownNames) {
 
-    /** The user that may everything, always. */
+    /** The user that always has all privileges. */
     public static final String ROOT = "root@pam";
 
     /**
      * A user.
      *
      * @param expires seconds since 1970, 0 for never
-     * @param oldKeys whether the record itself holds keys of a second factor, as Proxmox VE before 7 wrote them
-     * @param line where it stands; 0 for {@code root@pam} without a line
+     * @param oldKeys whether the record itself contains TFA keys, as written by Proxmox VE before version 7
+     * @param line its line number; 0 for {@code root@pam} without a line
      */
     public record User(
             String id,
@@ -68,7 +68,7 @@ public record UserConfig(
             return expires != 0 && expires < now;
         }
 
-        /** Enabled and not expired: it may log in, and its tokens count. */
+        /** Whether the user is enabled and not expired, so that it and its tokens can authenticate. */
         public boolean isActive(long now) {
             return enabled && !isExpired(now);
         }
@@ -81,10 +81,10 @@ public record UserConfig(
     /**
      * An API token.
      *
-     * @param user its owner
-     * @param name its own name
+     * @param user its user
+     * @param name its name without the user
      * @param expires seconds since 1970, 0 for never
-     * @param separated whether it has only what it is given itself ({@code privsep})
+     * @param separated whether it has privilege separation ({@code privsep})
      */
     public record Token(String user, String name, long expires, boolean separated, String comment, int line) {
 
@@ -97,7 +97,7 @@ public record UserConfig(
             return expires != 0 && expires < now;
         }
 
-        /** The same with privilege separation. */
+        /** Returns a copy with privilege separation. */
         public Token asSeparated() {
             return new Token(user, name, expires, /* separated= */ true, comment, line);
         }
@@ -107,7 +107,11 @@ public record UserConfig(
         }
     }
 
-    /** @param members users' ids; one may be of a user that does not exist */
+    /**
+     * A group.
+     *
+     * @param members user ids, which may include nonexistent users
+     */
     public record Group(String name, SortedSet<String> members, String comment, int line) {
         public Group {
             members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
@@ -115,8 +119,10 @@ public record UserConfig(
     }
 
     /**
-     * @param guests numbers of the guests in it itself, not in the pools below it
-     * @param line 0 for the parent of a nested pool that has no line of its own
+     * A pool.
+     *
+     * @param guests the IDs of its direct guests, excluding nested pools
+     * @param line 0 for a nested pool's parent that has no line of its own
      */
     public record Pool(String name, SortedSet<Integer> guests, SortedSet<String> storages, String comment, int line) {
         public Pool {
@@ -124,17 +130,19 @@ public record UserConfig(
             storages = Collections.unmodifiableSortedSet(new TreeSet<>(storages));
         }
 
-        /** The path of its ACL. */
+        /** The pool's ACL path. */
         public String path() {
             return "/pool/" + name;
         }
     }
 
     /**
-     * @param privileges those that the release knows
-     * @param unknown those that it does not know, which Proxmox VE drops
-     * @param builtIn whether it comes with Proxmox VE
-     * @param line 0 for a built-in one that no line adds to
+     * A role.
+     *
+     * @param privileges the privileges that the release supports
+     * @param unknown the unsupported privileges, which Proxmox VE drops
+     * @param builtIn whether it ships with Proxmox VE
+     * @param line 0 for a built-in role that no line extends
      */
     public record Role(
             String name, SortedSet<String> privileges, SortedSet<String> unknown, boolean builtIn, int line) {
@@ -145,25 +153,25 @@ public record UserConfig(
     }
 
     /**
-     * One role for one subject at one path.
+     * One role for one subject on one path.
      *
-     * @param path normalised: no slash at its end
-     * @param propagate whether it also counts below the path
-     * @param line where it stands
+     * @param path normalized, without a trailing slash
+     * @param propagate whether it also applies below the path
+     * @param line its line number
      */
     public record Grant(String path, Principal subject, String role, boolean propagate, int line) {
 
-        /** As plans and reports show it. */
+        /** The description used in plans and reports. */
         public String words() {
-            return "%s on %s for %s%s".formatted(role, path, subject, propagate ? "" : " (not below)");
+            return "%s on %s for %s%s".formatted(role, path, subject, propagate ? "" : " (not propagated)");
         }
     }
 
     /**
-     * What Proxmox VE leaves out of a line.
+     * Input that Proxmox VE ignores.
      *
-     * @param why in words, cleaned and cut
-     * @param kind what it was about
+     * @param why the reason, sanitized and truncated
+     * @param kind the type of input
      * @param key the reason as a constant in kebab case, for fingerprints
      * @param values the affected names, for fingerprints
      */
@@ -172,11 +180,11 @@ public record UserConfig(
             values = List.copyOf(values);
         }
 
-        /** What was left out. */
+        /** The type of ignored input. */
         public enum Kind {
-            /** An ACL's entry for a token that does not exist. */
+            /** An ACL entry for a nonexistent token. */
             ENTRY_OF_NO_TOKEN,
-            /** A role's privilege that the release does not know. */
+            /** A privilege that the release does not support. */
             PRIVILEGE,
             /** Anything else. */
             OTHER
@@ -194,14 +202,14 @@ public record UserConfig(
         ownNames = Collections.unmodifiableSortedMap(new TreeMap<>(ownNames));
     }
 
-    /** The same file, were one of its tokens another one. */
+    /** Returns a copy with one token replaced. */
     public UserConfig with(Token token) {
         SortedMap<String, Token> changed = new TreeMap<>(tokens);
         changed.put(token.id(), token);
         return new UserConfig(release, users, changed, groups, pools, roles, grants, dropped, ownNames);
     }
 
-    /** A user or token as Proxmox VE's own commands name it. */
+    /** A user or token as spelled in Proxmox VE's commands. */
     public Principal own(Principal subject) {
         int at = subject.id().lastIndexOf('@') + 1;
         return subject.kind() == Principal.Kind.GROUP
@@ -214,14 +222,16 @@ public record UserConfig(
                                 + subject.id().substring(at));
     }
 
-    /** A fresh node has no such file: only {@code root@pam} and the built-in roles. */
+    /** The configuration of a fresh node, which has no such file: only {@code root@pam} and the built-in roles. */
     public static UserConfig empty(Privileges release) {
         return parse("", release);
     }
 
     /**
-     * @param text a character for each byte of the file
-     * @throws IllegalArgumentException when it has more ACL entries than any cluster needs
+     * Parses the file.
+     *
+     * @param text its content, one character per byte
+     * @throws IllegalArgumentException if it has an implausible number of ACL entries
      */
     public static UserConfig parse(String text, Privileges release) {
         Parser parser = new Parser(release, new Spelling(text));
@@ -245,28 +255,27 @@ public record UserConfig(
         return Optional.ofNullable(roles.get(name));
     }
 
-    /** The pool that a guest is in; Proxmox VE lets it be in one. */
+    /** The guest's pool. Proxmox VE allows at most one. */
     public Optional<Pool> poolOf(int guest) {
         return pools.values().stream()
                 .filter(pool -> pool.guests().contains(guest))
                 .findFirst();
     }
 
-    /** The groups that a user is in. */
+    /** The groups that a user belongs to. */
     public List<Group> groupsOf(String user) {
         return groups.values().stream()
                 .filter(group -> group.members().contains(user))
                 .toList();
     }
 
-    /** The tokens of a user. */
     public List<Token> tokensOf(String user) {
         return tokens.values().stream()
                 .filter(token -> token.user().equals(user))
                 .toList();
     }
 
-    /** Whether the user, group or token that an entry speaks of exists. */
+    /** Whether the user, group or token exists. */
     public boolean exists(Principal subject) {
         return switch (subject.kind()) {
             case USER -> users.containsKey(subject.id());
@@ -275,16 +284,14 @@ public record UserConfig(
         };
     }
 
-    /** The lists of user.cfg: commas, semicolons, blanks; or NUL characters alone where there is one. */
+    /** Splits a list in user.cfg at commas, semicolons and whitespace, or only at NUL characters if it contains any. */
     static List<String> list(String text) {
         String[] items =
                 text.indexOf('\0') >= 0 ? text.split("\0") : text.strip().split("[,;\\s]+");
         return Arrays.stream(items).filter(item -> !item.isEmpty()).toList();
     }
 
-    /**
-     * An ACL's path in its one spelling, or empty where it is none (AccessControl.pm, {@code normalize_path}).
-     */
+    /** Normalizes an ACL path; empty if it is invalid (AccessControl.pm, {@code normalize_path}). */
     public static Optional<String> path(String text) {
         if (text.isEmpty() || text.equals("0")) {
             return Optional.empty();
@@ -302,7 +309,7 @@ public record UserConfig(
     private static final Pattern PATH = Pattern.compile("[A-Za-z0-9.\\-_/]+");
     private static final int MOST_GRANTS = 200_000;
 
-    /** Proxmox VE asks for none of more than five; each part is looked at by itself. */
+    /** Proxmox VE uses at most five components, and each one costs a lookup. */
     private static final int MOST_PARTS = 100;
 
     private static final Pattern NUMBER = Pattern.compile("\\d+");
@@ -310,7 +317,7 @@ public record UserConfig(
     private static final Pattern POOL = Pattern.compile("[A-Za-z0-9.\\-_]+(/[A-Za-z0-9.\\-_]+){0,2}");
     private static final Pattern STORAGE = Pattern.compile("[A-Za-z][A-Za-z0-9\\-_.]*[A-Za-z0-9]");
 
-    /** UTF-8, percent-encoded or not; a plus sign is one. Malformed escapes stay as they are. */
+    /** Decodes UTF-8, percent-encoded or not. Plus signs and malformed escapes are left unchanged. */
     static String decode(String text) {
         if (text.indexOf('%') < 0) {
             return Spelling.likely(text);
@@ -330,7 +337,7 @@ public record UserConfig(
         return bytes.toString(StandardCharsets.UTF_8);
     }
 
-    /** What has been read so far; a line changes it as it changes Proxmox VE's own tree. */
+    /** The parser state. Each line changes it as it changes Proxmox VE's own tree. */
     private static final class Parser {
         private final Privileges release;
         private final Spelling spelling;
@@ -367,7 +374,7 @@ public record UserConfig(
                     new TreeMap<>(ownNames));
         }
 
-        /** A user's or token's id as people write it. */
+        /** Converts a user or token id to its readable form. */
         private String readable(String own) {
             String id = spelling.readable(own);
             if (!id.equals(own)) {
@@ -389,8 +396,8 @@ public record UserConfig(
                 case "pool" -> pool(fields);
                 case "role" -> role(fields);
                 case "acl" -> acl(fields);
-                // Not the text itself: in a file that is broken it may be anything.
-                default -> drop("unknown-line-type", "a line that is none of user, token, group, pool, role, acl");
+                // Do not quote the line: in a corrupted file, it may contain anything.
+                default -> drop("unknown-line-type", "line does not start with user, token, group, pool, role or acl");
             }
         }
 
@@ -415,7 +422,7 @@ public record UserConfig(
             return !field.isEmpty() && !field.equals("0");
         }
 
-        /** Empty where it is no number; one that is beyond all times is the last time there is. */
+        /** Parses a timestamp; empty if it is not a number. Oversized values are capped. */
         private static Optional<Long> epoch(String field) {
             if (!truth(field)) {
                 return Optional.of(0L);
@@ -431,9 +438,9 @@ public record UserConfig(
             String id = readable(own);
             Optional<Long> expires = epoch(field(fields, 3));
             if (!Principal.isUser(own)) {
-                drop("invalid-user-name", "user '%s': not a user's name", id);
+                drop("invalid-user-name", "user '%s': invalid user name", id);
             } else if (expires.isEmpty()) {
-                drop("invalid-user-expiry", "user '%s': its expiry is not a number", id);
+                drop("invalid-user-expiry", "user '%s': the expiry is not a number", id);
             } else {
                 String keys = field(fields, 8);
                 users.put(
@@ -448,7 +455,7 @@ public record UserConfig(
                                 decode(field(fields, 7)),
                                 !keys.isEmpty() && !keys.startsWith("x"),
                                 number));
-                // A second line of a user replaces the first with everything that hangs on it.
+                // A second line for a user replaces the first, and discards the user's tokens.
                 tokens.values().removeIf(token -> token.user().equals(id));
             }
         }
@@ -457,14 +464,14 @@ public record UserConfig(
             String id = readable(field(fields, 1));
             Optional<Long> expires = epoch(field(fields, 2));
             if (!Principal.isToken(id)) {
-                drop("invalid-token-id", "token '%s': not a token's id", id);
+                drop("invalid-token-id", "token '%s': invalid token ID", id);
                 return;
             }
             Principal token = Principal.token(id);
             if (expires.isEmpty()) {
-                drop("invalid-token-expiry", "token '%s': its expiry is not a number", id);
+                drop("invalid-token-expiry", "token '%s': the expiry is not a number", id);
             } else if (!users.containsKey(token.owner())) {
-                drop("token-without-user", "token '%s': its user does not exist", id);
+                drop("token-without-user", "token '%s': the user does not exist", id);
             } else {
                 tokens.put(
                         id,
@@ -481,7 +488,7 @@ public record UserConfig(
         private void group(String[] fields) {
             String name = field(fields, 1);
             if (!Principal.isGroup(name)) {
-                drop("invalid-group-name", "group '%s': not a group's name", name);
+                drop("invalid-group-name", "group '%s': invalid group name", name);
                 return;
             }
             Group before = groups.get(name);
@@ -490,7 +497,7 @@ public record UserConfig(
                 if (Principal.isUser(member)) {
                     members.add(readable(member));
                 } else {
-                    drop("invalid-group-member", "group '%s': '%s' is not a user's name", name, member);
+                    drop("invalid-group-member", "group '%s': '%s' is not a valid user name", name, member);
                 }
             }
             String comment = decode(field(fields, 3));
@@ -502,7 +509,7 @@ public record UserConfig(
         private void pool(String[] fields) {
             String name = field(fields, 1);
             if (!POOL.matcher(name).matches()) {
-                drop("invalid-pool-name", "pool '%s': not a pool's name", name);
+                drop("invalid-pool-name", "pool '%s': invalid pool name", name);
                 return;
             }
             for (int slash = name.indexOf('/'); slash > 0; slash = name.indexOf('/', slash + 1)) {
@@ -514,13 +521,13 @@ public record UserConfig(
             SortedSet<String> storages = new TreeSet<>(before == null ? new TreeSet<>() : before.storages());
             for (String text : list(field(fields, 3))) {
                 if (!GUEST.matcher(text).matches()) {
-                    drop("invalid-pool-guest", "pool '%s': '%s' is not a guest's number", name, text);
+                    drop("invalid-pool-guest", "pool '%s': '%s' is not a valid guest ID", name, text);
                 } else {
                     int guest = Integer.parseInt(text);
                     if (poolOfGuest.putIfAbsent(guest, name) == null) {
                         guests.add(guest);
                     } else {
-                        drop("guest-in-two-pools", "pool '%s': guest %d is in another pool already", name, guest);
+                        drop("guest-in-two-pools", "pool '%s': guest %d is already in another pool", name, guest);
                     }
                 }
             }
@@ -528,7 +535,7 @@ public record UserConfig(
                 if (STORAGE.matcher(storage).matches()) {
                     storages.add(storage);
                 } else {
-                    drop("invalid-pool-storage", "pool '%s': '%s' is not a storage's name", name, storage);
+                    drop("invalid-pool-storage", "pool '%s': '%s' is not a valid storage name", name, storage);
                 }
             }
             String comment = decode(field(fields, 2));
@@ -542,11 +549,11 @@ public record UserConfig(
                             number));
         }
 
-        /** A line for a built-in role adds to it: Proxmox VE does not look whether it is one. */
+        /** A line for a built-in role extends it, because Proxmox VE does not check for that. */
         private void role(String[] fields) {
             String name = field(fields, 1);
             if (!Principal.isGroup(name)) {
-                drop("invalid-role-name", "role '%s': not a role's name", name);
+                drop("invalid-role-name", "role '%s': invalid role name", name);
                 return;
             }
             Role before = roles.get(name);
@@ -560,7 +567,7 @@ public record UserConfig(
                     drop(
                             Dropped.Kind.PRIVILEGE,
                             "unknown-privilege",
-                            "role '%s': this release knows no privilege '%s'",
+                            "role '%s': this Proxmox VE version does not support the privilege '%s'",
                             name,
                             privilege);
                 }
@@ -569,8 +576,8 @@ public record UserConfig(
         }
 
         /**
-         * Where Proxmox VE keeps the entries of a path: {@code find_acl_tree_node} skips a part that is {@code 0}, so what
-         * is given on {@code /pool/0} counts on all pools.
+         * The path under which Proxmox VE stores an entry. {@code find_acl_tree_node} skips components that are
+         * {@code 0}, so an entry on {@code /pool/0} applies to all pools.
          */
         private static String node(String path) {
             return Arrays.stream(path.split("/", -1))
@@ -582,32 +589,37 @@ public record UserConfig(
             boolean propagate = truth(field(fields, 1));
             Optional<String> path = path(field(fields, 2)).map(Parser::node);
             if (path.isEmpty()) {
-                drop("invalid-acl-path", "acl: '%s' is not a path", field(fields, 2));
+                drop("invalid-acl-path", "ACL entry: '%s' is not a valid path", field(fields, 2));
                 return;
             }
             if (path.get().chars().filter(character -> character == '/').count() > MOST_PARTS) {
-                drop("acl-path-too-deep", "acl: a path of more than %d parts", MOST_PARTS);
+                drop("acl-path-too-deep", "ACL entry: the path has more than %d components", MOST_PARTS);
                 return;
             }
             for (String role : list(field(fields, 4))) {
                 if (!roles.containsKey(role)) {
-                    drop("unknown-acl-role", "acl on %s: there is no role '%s'", path.get(), role);
+                    drop("unknown-acl-role", "ACL entry on %s: role '%s' does not exist", path.get(), role);
                     continue;
                 }
                 for (String own : list(field(fields, 3))) {
                     String item = readable(own);
                     Optional<Principal> subject = Principal.parse(item);
                     if (subject.isEmpty()) {
-                        drop("invalid-acl-subject", "acl on %s: '%s' is no user, group or token", path.get(), item);
+                        drop(
+                                "invalid-acl-subject",
+                                "ACL entry on %s: '%s' is not a valid user, group or token",
+                                path.get(),
+                                item);
                     } else if (subject.get().kind() == Principal.Kind.TOKEN && !tokens.containsKey(item)) {
                         drop(
                                 Dropped.Kind.ENTRY_OF_NO_TOKEN,
                                 "unknown-acl-token",
-                                "acl on %s: there is no token '%s'",
+                                "ACL entry on %s: token '%s' does not exist",
                                 path.get(),
                                 item);
                     } else {
-                        // One line can name thousands of subjects and as many roles: a file of 1 MiB, millions.
+                        // One line can list thousands of subjects and roles, so a 1 MiB file can define millions of
+                        // entries.
                         if (grants.size() >= MOST_GRANTS) {
                             throw new IllegalArgumentException(
                                     "user.cfg has more than %d ACL entries".formatted(MOST_GRANTS));

@@ -1,12 +1,13 @@
-# Counts failed logins in the journal: over SSH, and through Proxmox VE's API. Arguments: how many hours back, and an address to ignore. Given: sections.pl.
-# Somebody may have typed his password where a name is asked for: only names of users that exist leave the node.
+# Counts failed SSH and Proxmox VE API logins in the journal. Arguments: the number of hours, and an address to ignore.
+# Requires sections.pl.
+# A password may have been typed as a user name, so only the names of existing users leave the node.
 my ($hours, $test_address) = @ARGV;
 my ($most, $many) = (100_000, 100);
 installed("journalctl") or give_up("journalctl is not installed", 127);
 my %known = map { $_ => 1 } map { (split /:/)[0] } split /\n/, slurp("/etc/passwd") // "";
 
-# Newest first, since Debian 12's journalctl gives the oldest ones otherwise (systemd issue 26657). Anybody may write a line in the name
-# of sshd: those of root and of pveproxy's user count.
+# Newest first, because Debian 12's journalctl otherwise returns the oldest lines (systemd issue 26657). Any user can
+# log a line as sshd, so only lines from root and pveproxy's user count.
 open(my $in, "-|", "journalctl", "-q", "--no-pager", "-r", "-o", "short-unix", "--since", "-${hours}h", "-n", $most, "_UID=0", "_UID=33", map { ("-t", $_) } "sshd", "sshd-session", "pvedaemon", "pveproxy")
     or give_up("journalctl: $!");
 my ($lines, $since, @words) = (0, 0);
@@ -45,17 +46,17 @@ for (reverse @words) {
     my ($kind, $user, $address, $worked);
     if ($program =~ /^sshd/) {
         $kind = "ssh";
-        # Names are what a stranger typed: the last address of a line is the real one.
+        # The client chooses the user name, so only the last address in a line is genuine.
         if ($said =~ /^Accepted (?:password|keyboard-interactive\/pam) for (.*) from (\S+) port \d+(?: ssh2)?$/) { ($user, $address, $worked) = ($1, $2, 1) }
         elsif ($said =~ /^Failed (?:password|keyboard-interactive\/pam) for (?:invalid user )?(.*) from (\S+) port \d+(?: ssh2)?$/) { ($user, $address) = ($1, $2) }
-        # Where no password is taken, a guess is a connection that ends too soon.
+        # If password logins are disabled, an attempt appears as a connection that closes early.
         elsif ($said =~ /^(?:Invalid user (.*) from|(?:Connection closed by|Connection reset by|Disconnected from|Disconnecting) (?:invalid|authenticating) user (.*)) (\S+) port \d+(?:: Too many authentication failures)?(?: \[preauth\])?$/) {
             ($user, $address) = ($1 // $2, $3);
             next if $failed{$pid} || $tried{$pid}++;
         } else { $unrecognized{"$program: $1"}++ if $said =~ /^((?:Accepted|Failed) (?:password|keyboard-interactive))/; next }
     } elsif ($said =~ /^authentication failure; rhost=(?:::ffff:)?(\S+) user=(.*) msg=/) { ($kind, $address, $user) = ("api", $1, $2) }
     elsif ($said =~ /^<root\@pam> successful auth for user '(.*)'$/) { ($kind, $address, $user, $worked) = ("api", "-", $1, 1) }
-    # A browser with an expired ticket is not guessing. Every other refusal of pveproxy is about a token or its user.
+    # A browser with an expired ticket is not guessing. Every other rejection by pveproxy concerns a token or its user.
     elsif ($said =~ /^authentication failure: /) {
         next if $said =~ s/'[^']*'//gr =~ /ticket|csrf/i;
         ($kind, $address, $user) = ("token", "-", "-");
@@ -63,7 +64,7 @@ for (reverse @words) {
     else { $unrecognized{"$program: authentication failure"}++ if $said =~ /^authentication failure/; next }
     next if $address eq $test_address || $address !~ /^(?:-|[0-9a-fA-F.:]+(?:%\w+)?)$/;
     if ($kind eq "api" && !$known{"root\@pam"}) {
-        # It may hang; whom it would tell stays nameless then.
+        # Reading the file may hang. User names are then omitted.
         local $patience = 4;
         my ($users) = output(sub { print slurp("/etc/pve/user.cfg") // "" });
         $known{$_} = 1 for "root\@pam", $users =~ /^user:([^:]+):/mg;
@@ -83,7 +84,7 @@ for (reverse @words) {
         next;
     }
     if ($worked) {
-        # Many failures within the hour before it: somebody may have guessed right.
+        # Many failures in the preceding hour suggest that the password was guessed.
         my $before = grep { $_ > $time - 3600 } @{$row{$who} // []};
         $broken{"$user\t$address\t$time"} = $before if $before >= 10;
         delete $row{$who};
@@ -94,7 +95,7 @@ for (reverse @words) {
         push @$row, $time;
         shift @$row while @$row > $many || $row->[0] < $time - 3600;
         $guessed{$address}{$user} = 1 if $kind eq "api" && @$row >= 10;
-        # A ban of ten minutes after every five failures leaves thirty in an hour.
+        # A ten-minute ban after every five failures allows 30 per hour.
         $unstopped{$who} = $row->[0] if @$row == $many;
     }
     my $key = "$kind\t$user\t$address";
@@ -110,6 +111,6 @@ section("broken", join "", map { "$_\t$broken{$_}\n" } sort keys %broken);
 section("unstopped", join "", map { "$_\t$unstopped{$_}\n" } sort keys %unstopped);
 section("since", $lines >= $most ? $since : time - $hours * 3600);
 section("left", $left);
-# Not the lines themselves: they can hold a password that was typed as a name.
+# Do not print the lines: they can contain a password that was typed as a name.
 section("unrecognized", join "", map { "$unrecognized{$_} journal lines of an unknown format start with $_\n" } sort keys %unrecognized);
 section("finished");

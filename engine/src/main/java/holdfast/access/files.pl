@@ -1,12 +1,12 @@
-# What /etc/pve says about access, without a secret. Arguments: the options of a realm that hold none, the types of realms
-# (blanks between them). Given: sections.pl, etc-pve.pl.
+# Prints the access configuration in /etc/pve, without secrets. Arguments: the non-secret realm options, and the realm
+# types (both space-separated). Requires sections.pl and etc-pve.pl.
 my ($told, $types) = map { { map { $_ => 1 } split ' ' } } @ARGV;
 
-# Proxmox VE reads each byte of its files as a character of its own, and so they leave: see Spelling.
+# Proxmox VE reads each byte of its files as one character, and the output preserves that: see Spelling.
 sub spelled { my ($text) = @_; utf8::encode($text); return $text }
 
-# user.cfg with its last field reduced: very old files hold the seeds of second factors there. Lines of other kinds keep
-# their first word alone, and fields that Proxmox VE does not read are cut off.
+# user.cfg with the last user field redacted, because very old files store TFA seeds there. Unknown lines are replaced
+# by a placeholder, and fields that Proxmox VE does not read are removed.
 sub users {
     my %fields = (user => 8, token => 5, group => 4, pool => 5, role => 3, acl => 5);
     return spelled(join "", map {
@@ -24,8 +24,8 @@ sub users {
     } split /\n/, $_[0]);
 }
 
-# What Proxmox VE does not take for an option or a header may be a secret that somebody misplaced: it stays there, and so does
-# a section of a type that is none.
+# Anything that Proxmox VE does not parse as an option or header may be a misplaced secret, so it stays on the node. So
+# do sections of unknown types.
 sub realms {
     my ($inside, $known, $said) = (0, 0, "");
     for (split /\n/, $_[0]) {
@@ -46,8 +46,8 @@ sub realms {
     return $said;
 }
 
-# JSON::PP comes with Perl, and takes its time to load. Only what is named here is told. Before Proxmox VE 7 the file had
-# lines USER:TYPE:...
+# JSON::PP ships with Perl but is slow to load. Only the fields named here are printed. Before Proxmox VE 7, the file
+# had lines of the form USER:TYPE:...
 sub factors {
     my ($text) = @_;
     my $user = qr/^[^\s:\/]+\@[A-Za-z][A-Za-z0-9._-]+$/a;
@@ -61,9 +61,9 @@ sub factors {
     } else {
         require JSON::PP;
         my $all = eval { JSON::PP->new->decode($text) };
-        ref $all eq "HASH" or die "tfa.cfg is not JSON\n";
+        ref $all eq "HASH" or die "tfa.cfg is not valid JSON\n";
         my $users = $all->{users} // {};
-        ref $users eq "HASH" or die "tfa.cfg has no users\n";
+        ref $users eq "HASH" or die "tfa.cfg has no valid list of users\n";
         my $number = sub { defined $_[0] && !ref $_[0] && $_[0] =~ /^(\d{1,15})(?:\.\d*)?$/a ? $1 : 0 };
         for my $who (sort keys %$users) {
             my $has = $users->{$who};
@@ -85,10 +85,10 @@ sub factors {
     return join "", map { my $row = join("\t", @$_) . "\n"; utf8::encode($row) if $row =~ /[^\x00-\xff]/; $row } @rows;
 }
 
-# Nothing but ids, and only where a line is what it should be.
+# Prints only ids, and only from well-formed lines.
 sub ids { my ($id, $text) = @_; return spelled(join "", map { /$id/a ? "$1\n" : () } split /\n/, $text) }
 
-# The users of the realm pam whom this machine does not know. A directory that does not answer is not waited for.
+# The pam users that have no account on this node. An unresponsive directory service times out.
 sub strangers {
     my %names = map { /^\s*user\s*:\s*([a-z_][a-z0-9_.-]*)\@pam\s*:/a ? ($1 => 1) : () } split /\n/, $_[0];
     delete $names{root};
@@ -97,17 +97,17 @@ sub strangers {
     my $until = time + $patience;
     my ($known) = %names ? output("getent", "passwd", "--", sort keys %names) : "";
     delete $names{$_} for $known =~ /^([^:\n]*):/mg;
-    # A directory may know somebody by another spelling: the status tells. 2: there is nobody of that name.
+    # A directory may spell a name differently, so check the exit status: 2 means that the user does not exist.
     my $strangers = "";
     for (sort keys %names) {
         my $status = (output("getent", "passwd", "--", $_))[1];
-        die "the system's users cannot be asked\n" if $status == 124 || time > $until;
+        die "the lookup of system users timed out\n" if $status == 124 || time > $until;
         $strangers .= "$_\n" if $status == 2;
     }
     return $strangers;
 }
 
-# As dpkg-query(1) would say it, which reads and sorts the whole file for that.
+# Equivalent to dpkg-query(1), which would parse and sort the entire file.
 sub installed_package {
     my ($name) = @_;
     my $status = slurp("/var/lib/dpkg/status") // return ("/var/lib/dpkg/status: $!", 1);
@@ -117,7 +117,7 @@ sub installed_package {
     return join " ", $name, $version // "", $installed // "";
 }
 
-# The storages with backups, and their types.
+# The backup storages and their types.
 sub backups {
     my %all = backup_storages($_[0]);
     return join "", map { "$_\t$all{$_}{type}\n" } sort keys %all;

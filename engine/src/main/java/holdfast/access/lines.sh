@@ -1,5 +1,5 @@
 [ -e /var/log/pveproxy/access.log ] || { echo '/var/log/pveproxy/access.log does not exist' >&2; exit 44; }
-# Prints the lines that there are, oldest first; one of its own tells that a file could not be read.
+# Prints all log lines, oldest first. A marker line indicates that a file could not be read.
 lines() {
     set --
     for file in /var/log/pveproxy/access.log.*.gz; do [ ! -e "$file" ] || set -- "$file" "$@"; done
@@ -8,7 +8,7 @@ lines() {
     [ ! -e "$1.1" ] || set -- "$1.1" "$1"
     cat -- "$@" || echo '!failed'
 }
-# A function of awk: each byte as a character of its own, in UTF-8, as Proxmox VE reads names in user.cfg.
+# An awk function that encodes each byte as one UTF-8 character, as Proxmox VE reads names in user.cfg.
 # shellcheck disable=SC2034
 SPELLED='function spelled(name,    i, c, all) {
   if (name !~ /[\200-\377]/) return name

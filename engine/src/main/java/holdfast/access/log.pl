@@ -1,7 +1,8 @@
-# Counts who used the API, by address and day. A line is looked at closely only where what stands before the hour is new: a node
-# may have a million of them. The two newest files are always read, of one that is too long its last four times $bytes, and
-# older ones as long as all together have no more than $bytes. In $before an earlier count may say where it ended: which file, how
-# far, a sum of what stands there, and the logins that somebody was still to use; then only what came after it is counted.
+# Counts API usage by account, address and day. A node may have a million lines, so a line is fully parsed only if its
+# prefix before the hour is new. The two newest files are always read (of an oversized one, the last four times $bytes),
+# and older files until the total reaches $bytes.
+# $before may hold the position of an earlier count: the file, the offset, a checksum, and the logins not yet attributed
+# to a user. Only lines after that position are then counted.
 my ($rows, $bytes) = @ARGV;
 my ($former, $offset, $sum, @waiting) = split / /, $ENV{before} // "";
 my $folder = "/var/log/pveproxy";
@@ -15,14 +16,14 @@ my %login = map { /^([0-9a-fA-F:.]+)=(\d+)$/ ? ($1 => $2) : () } @waiting;
 my %browser;
 my $nobody = ["-", 0, 0, 1, {}];
 
-# Calls to an address of its own stay on the node.
+# Requests from the node's own addresses count as local.
 my %own = map { $_ => 1 } own_addresses();
 
-# What is counted of lines that begin so, or nothing where they are none of pveproxy's.
+# Returns the counters for lines with this prefix, or nothing if the prefix is not in pveproxy's format.
 sub counted {
     my ($start) = @_;
     my ($address, $who, $day, $month, $year) = $start =~ m{^([0-9a-fA-F:.]+) - (\S+) \[(\d\d)/(\d\d)/(\d{4})$} or do {
-        # A crash leaves NUL bytes, the last line may still be written, and a client that has gone has no address.
+        # A crash leaves NUL bytes, the last line may be incomplete, and a disconnected client has no address.
         $unparsed++ if !/\0|^- - / && /\S.*\n/;
         return;
     };
@@ -30,21 +31,22 @@ sub counted {
     $address =~ s/^::ffff://i;
     $address = "127.0.0.1" if $own{lc $address};
     $days{"$year-$month-$day"} = 1;
-    # Whoever has no account can fill the log with addresses; that must not hide those who have one.
+    # Unauthenticated clients can fill the log with addresses, which must not crowd out authenticated ones.
     my $known = $who ne "-";
     if ($count{$known}++ >= ($known ? $rows : 1000)) {
         $cut ||= $known;
-        # The line of a login names nobody: it has to be seen all the same.
+        # A login line has no user name, but must still be examined.
         return $known ? undef : $nobody;
     }
     my $watched = !$known ? 1 : $who =~ /\@.*!/ ? 0 : 2;
-    # Proxmox VE reads names in user.cfg a character for each byte.
+    # Proxmox VE reads names in user.cfg as one character per byte.
     utf8::encode($who);
     return $uses{$start} = ["$who\t$address\t$year-$month-$day", 0, 0, $watched, {}];
 }
 
-# Logins by password outside of a browser. The line of a login names nobody: whoever comes next from there has logged in. The web
-# interface logs in and asks by /api2/extjs; left alone, it renews its ticket by /api2/json, and goes on asking for the tasks.
+# Detects password logins outside a browser. A login line has no user name, so it is attributed to the next user from
+# that address. The web interface uses /api2/extjs; when idle, it renews its ticket through /api2/json and keeps polling
+# the task list.
 sub watch {
     my ($use, $line, $start, $status) = @_;
     my $address = substr $start, 0, index $start, " ";
@@ -59,7 +61,7 @@ sub watch {
     }
 }
 
-# How long a file is; of a packed one, what its last four bytes say.
+# The size of a file. For a compressed file, its last four bytes hold the original size.
 sub size {
     my ($file) = @_;
     return -s $file // 0 unless $file =~ /\.gz$/;
@@ -68,7 +70,7 @@ sub size {
     return seek($in, -4, 2) && read($in, $last, 4) ? unpack("V", $last) : 0;
 }
 
-# What stands before a place in a file, and a sum of it: another file has another one.
+# The text before an offset, and its checksum, which detects a replaced file.
 sub before {
     my ($in, $at) = @_;
     my ($from, $text) = ($at > 1024 ? $at - 1024 : 0, "");
@@ -76,7 +78,7 @@ sub before {
     return ($text, unpack "%32C*", $text);
 }
 
-# Where an earlier count ended: among the files that are not packed, the newest one first.
+# Finds where an earlier count ended, searching the uncompressed files from the newest.
 sub ended {
     my @newer;
     for my $file (@_) {
@@ -99,7 +101,7 @@ if (@newer) {
     @newer = () if $new > 4 * $bytes;
 }
 if (@newer) {
-    # What the logs have thrown away is not to be told for ever.
+    # Days that log rotation has discarded must eventually leave the count too.
     my ($last, $before) = map { (stat $_)[9] } @all > 2 ? @all[-1, -2] : ();
     my @day = localtime(defined $before ? 2 * $last - $before : 0);
     printf "continued\t%04d-%02d-%02d\n", $day[5] + 1900, $day[4] + 1, $day[3];

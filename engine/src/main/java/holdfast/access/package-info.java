@@ -1,4 +1,4 @@
-/** Who may do what in a cluster: users, tokens, groups, roles and ACLs as Proxmox VE reads them, and what follows from them. */
+/** A cluster's users, tokens, groups, roles and ACLs as Proxmox VE reads them, and the resulting permissions. */
 @NullMarked
 package holdfast.access;
 

@@ -1,6 +1,6 @@
-# Counts the calls of a token and of those that took its place. Given: ROWS, lines, SPELLED, and in the environment family.
+# Counts the requests of a token and its successors. Requires ROWS, lines, SPELLED, and the environment variable family.
 date '+now%t%s'
-# POSIX awk knows no calendar: days since 1970 by the Gregorian rule, with the year beginning in March.
+# POSIX awk has no date functions, so compute Gregorian days since 1970, with years that start in March.
 # shellcheck disable=SC2154
 lines | LC_ALL=C awk -v most="$ROWS" "$SPELLED"'
 function days(y, m, d,    c) { if (m <= 2) { y--; m += 12 } c = int(y / 100); return 365 * y + int(y / 4) - c + int(c / 4) + int((153 * (m - 3) + 2) / 5) + d - 719469 }

@@ -3,16 +3,16 @@ package holdfast.accounts;
 import java.util.List;
 
 /**
- * An account of a node.
+ * An account on a node.
  *
- * @param shell its login shell; empty where that cannot be started or refuses logins
+ * @param shell its login shell; empty if that is not executable or refuses logins
  * @param isExpired whether the account has expired
- * @param hasExpiredPassword whether its password has to be changed at the next login
+ * @param hasExpiredPassword whether its password must be changed at the next login
  * @param isSystem whether it has no shell, or a user id outside the range for regular users
  * @param samePassword accounts with the same password hash
  * @param powers its groups that are equivalent to root
- * @param groups all its groups; only for accounts that were asked about by name
- * @param expires its expiry date as {@code chage -E} takes it: in days since 1970, or -1
+ * @param groups all its groups; only for accounts that were requested by name
+ * @param expires its expiry date in the format of {@code chage -E}: days since 1970, or -1
  */
 public record Account(
         String name,

@@ -36,8 +36,10 @@ public record Accounts(
             ScriptFile.beside(Accounts.class, "pam.pl") + ScriptFile.beside(Accounts.class, "accounts.pl");
 
     /**
+     * A PAM module that may refuse a user.
+     *
      * @param service {@code sshd} or {@code sudo}
-     * @param checksPassword whether it is used only where a password is entered
+     * @param checksPassword whether it is used only when a password is entered
      */
     public record PamModule(String service, boolean checksPassword, String name) {}
 
@@ -103,7 +105,7 @@ public record Accounts(
 
     private static PamModule module(String line) {
         if (!line.matches("(sshd|sudo) (auth|account|session) \\S+")) {
-            throw new IllegalArgumentException("not a PAM module: " + line);
+            throw new IllegalArgumentException("invalid PAM module line: " + line);
         }
         String[] word = line.split(" ");
         return new PamModule(word[0], word[1].equals("auth"), word[2]);
@@ -111,7 +113,7 @@ public record Accounts(
 
     private static boolean flag(String text) {
         if (!text.matches("[01]")) {
-            throw new IllegalArgumentException("not 0 or 1: " + text);
+            throw new IllegalArgumentException("expected 0 or 1, got: " + text);
         }
         return text.equals("1");
     }
@@ -131,16 +133,16 @@ public record Accounts(
                 .toList();
     }
 
-    /** An account by its name; unknown where the lookup timed out, empty where there is none. */
+    /** Looks up an account by name; unknown if the lookup timed out, empty if it does not exist. */
     public Reading<Optional<Account>> named(String user) {
         return silent.contains(user)
-                ? Reading.unknown("the lookup of the user %s timed out", user)
+                ? Reading.unknown("the lookup of user %s timed out", user)
                 : Reading.known(all.stream()
                         .filter(account -> account.name().equals(user))
                         .findFirst());
     }
 
-    /** The names of the accounts that can become root, directly or by way of another account. */
+    /** The names of the accounts that can become root, directly or through another account. */
     public Set<String> privileged() {
         Set<String> found = new HashSet<>(Set.of("root"));
         all.stream()

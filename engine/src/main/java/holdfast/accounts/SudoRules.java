@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What {@code sudo -l -U} lists for every account. It is read once a day, and when its inputs change.
+ * The output of {@code sudo -l -U} for every account. It is read once a day, and when its inputs change.
  *
- * @param answered the accounts that sudo gave a listing for
+ * @param answered the accounts for which sudo returned a listing
  */
 public record SudoRules(Set<String> answered, List<Rule> rules) {
 
@@ -43,7 +43,7 @@ public record SudoRules(Set<String> answered, List<Rule> rules) {
      * One command that a user may run.
      *
      * @param targets the users that it may run as; {@code *} for all but root
-     * @param passwordOf the user whose password sudo asks for
+     * @param passwordOf the user whose password sudo prompts for
      * @param program without its arguments, which stay on the node
      */
     public record Rule(String user, List<String> targets, Optional<String> passwordOf, Kind kind, String program) {

@@ -1,7 +1,7 @@
 # Lists all accounts. Arguments: users that are looked up individually, because a directory may not list them.
 # Requires sections.pl and pam.pl. No password hash leaves the node.
 
-# A directory of users that is down lets a question wait for ever.
+# A lookup can hang indefinitely if the directory service is down.
 $patience = 4;
 my ($rows, $whole) = rows_of("passwd");
 give_up("the account database is empty") if $rows eq "";
@@ -12,12 +12,12 @@ for my $user (@ARGV) {
     next if $rows{$user};
     my ($row, $status) = output("getent", "passwd", "--", $user);
     if ($status == 0) { $rows{$user} = $row =~ s/\n.*//sr }
-    # Exit status 2: nobody has that name.
+    # Exit status 2 means that the user does not exist.
     elsif ($status != 2) { $silent{$user} = 1 }
 }
 section("silent", join " ", sort keys %silent);
 
-# Whoever writes to disks, or starts containers, reads and writes what he likes as root.
+# Writing to disks or starting containers is equivalent to root access.
 my %powers;
 my ($groups) = rows_of("group");
 for (split /\n/, $groups) {
@@ -37,11 +37,11 @@ for my $user (sort keys %rows) {
     $shell = "/bin/sh" if ($shell // "") eq "";
     my $opens = -x $shell && $shell !~ m{/(?:nologin|false|sync)$} ? 1 : 0;
     my (undef, $hash, $changed, undef, $lasts, undef, undef, $expires) = map { $_ // "" } @{$shadow{$user} // []};
-    # Of somebody who is kept elsewhere no password is known.
+    # The password of an account that is stored elsewhere is unknown.
     $password = $hash if $shadow{$user};
     my $kind = !$shadow{$user} && $password =~ /^[x*]$/ ? "unknown" : $password eq "" ? "empty" : $password =~ /^!/ ? "locked" : $password =~ /^\*/ ? "none" : "set";
     my @same = $kind eq "set" ? grep { $_ ne $user } @{$hashes{$password} // []} : ();
-    # In days since 1970 (shadow(5)); PAM looks at them where a key opens the door, too.
+    # In days since 1970 (shadow(5)). PAM checks these for key logins too.
     my $over = ($expires // "") =~ /^\d+$/ && $expires <= $today ? 1 : 0;
     my $old = ($changed // "") eq "0" || (($changed // "") =~ /^\d+$/ && ($lasts // "") =~ /^\d+$/ && $today - $changed > $lasts) ? 1 : 0;
     # Warnings precede the groups.

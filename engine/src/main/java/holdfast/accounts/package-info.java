@@ -1,4 +1,4 @@
-/** The Linux accounts of a node: who can be used, and who can become root. */
+/** The Linux accounts of a node: which can log in, and which can become root. */
 @NullMarked
 package holdfast.accounts;
 

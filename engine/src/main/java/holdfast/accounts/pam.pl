@@ -29,7 +29,7 @@ sub pam_may_refuse {
     return !grep { $name eq "pam_$_" } qw(unix permit env loginuid selinux keyinit umask motd mail systemd faildelay mkhomedir lastlog lastlog2 cap);
 }
 
-# The records of failed attempts of the users that were asked about. They are empty after a successful login.
+# The failed-login records of the requested users. They are empty after a successful login.
 sub faillock_files {
     my ($arguments) = @_;
     my $settings = (slurp("/etc/security/faillock.conf") // "") =~ s/#.*//gr;
@@ -44,7 +44,7 @@ sub entries_of {
     return @entries;
 }
 
-# A checksum that changes when a file changes that decides about logins.
+# A checksum that changes whenever a file that affects logins changes.
 sub login_inputs {
     my @paths = map { "/etc/$_" } qw(passwd shadow group shells profile bash.bashrc hosts.allow hosts.deny ssh/sshrc);
     push @paths, map { entries_of("/etc/$_") } qw(pam.d profile.d security security/access.d security/limits.d);

@@ -113,7 +113,7 @@ sub entries {
     return @entries;
 }
 
-# The accounts that an entry of a Runas list stands for; "ALL" where they cannot be listed.
+# The accounts that an entry of a Runas list matches; "ALL" if they cannot be listed.
 sub members {
     my ($entry) = @_;
     return grep { $accounts{$_}[2] eq substr $entry, 1 } sort keys %accounts if $entry =~ /^#/;
@@ -131,7 +131,7 @@ sub runs_as_root {
     return $allowed;
 }
 
-# "root", or the other users that a command may run as. "*" stands for all of them.
+# "root", or the other users that a command may run as. "*" means all of them.
 sub targets {
     my ($runas) = @_;
     my ($users, $group_list) = split /\s*:\s*/, $runas, 2;

@@ -11,12 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A call of the API with a token, made on the node itself so that no firewall has to be opened for it. The secret is part
- * of the script, which goes in by its standard input: it is in no argument and no file, and only the status line of the
- * answer comes back.
+ * An API request with a token, made on the node itself so that no firewall port has to be opened. The secret is part of
+ * the script, which is passed on standard input, so it appears in no argument or file. Only the response's status line
+ * is returned.
  *
- * @param path below {@code /api2/json}
- * @param why what it is asked for, as a noun phrase
+ * @param path relative to {@code /api2/json}
+ * @param why a description of the request, for messages
  */
 public record ApiCall(String path, String why) {
 
@@ -27,20 +27,20 @@ public record ApiCall(String path, String why) {
 
     public ApiCall {
         if (!PATH.matcher(path).matches()) {
-            throw new IllegalArgumentException("not a path of the API: " + path);
+            throw new IllegalArgumentException("invalid API path: " + path);
         }
     }
 
-    /** Every token that is let in may ask for it. */
-    public static final ApiCall VERSION = new ApiCall("/version", "the version, which every valid token may ask for");
+    /** A request that every valid token may make. */
+    public static final ApiCall VERSION = new ApiCall("/version", "/version (allowed for any valid token)");
 
     private record Guarded(String path, String privilege, String at) {}
 
     /**
-     * A call that must be refused with 403: one whose privilege the token lacks.
+     * Returns a request that must fail with 403, because the token lacks its privilege.
      *
-     * @param node the short name of the node that is asked
-     * @return empty for a token that lacks none of them, which only an administrator's does
+     * @param node the short name of the target node
+     * @return empty if the token has all of these privileges, as only an administrator's does
      */
     public static Optional<ApiCall> forbidden(Permissions permissions, Principal token, String node) {
         return List.of(
@@ -52,45 +52,45 @@ public record ApiCall(String path, String why) {
                 .findFirst()
                 .map(call -> new ApiCall(
                         call.path(),
-                        "%s, for which it lacks %s on %s".formatted(call.path(), call.privilege(), call.at())));
+                        "%s (the token lacks %s on %s)".formatted(call.path(), call.privilege(), call.at())));
     }
 
-    /** Whether a text can be a token's secret, which is a UUID: nothing else may come into a header. */
+    /** Whether the text can be a token secret, which is a UUID. Nothing else may be put in a header. */
     public static boolean isSecret(String text) {
         return SECRET.matcher(text).matches();
     }
 
     /**
-     * The script that makes the call.
+     * The script that makes the request.
      *
-     * @param token as {@link holdfast.access.UserConfig#own} has it
-     * @param port the API's port
+     * @param token as returned by {@link holdfast.access.UserConfig#own}
+     * @param port the API port
      */
     public String script(Principal token, Secret secret, int port) {
         if (!isSecret(secret.reveal())) {
-            throw new IllegalArgumentException("not a token's secret");
+            throw new IllegalArgumentException("invalid token secret");
         }
         return ApiEndpoint.address(port)
                 + """
-                [ -n "$listeners" ] || { echo 'nothing listens on port @PORT@' >&2; exit 1; }
-                # The port is above 1023: with pveproxy down anybody on the node could take it, and the secret with it.
-                case $listeners in *'("pveproxy'*) ;; *) echo 'port @PORT@ is not held by pveproxy' >&2; exit 1 ;; esac
+                [ -n "$listeners" ] || { echo 'nothing is listening on port @PORT@' >&2; exit 1; }
+                # The port is above 1023: with pveproxy down, any local user could bind it and capture the secret.
+                case $listeners in *'("pveproxy'*) ;; *) echo 'port @PORT@ is in use by a process other than pveproxy' >&2; exit 1 ;; esac
                 token=@TOKEN@
                 printf 'GET /api2/json%s HTTP/1.1\\r\\nHost: localhost\\r\\nConnection: close\\r\\nAuthorization: PVEAPIToken=%s\\r\\n\\r\\n' @PATH@ "$token" |
                     timeout -k 1 12 openssl s_client -quiet -ign_eof -connect "$ask:@PORT@" 2>/dev/null | head -c 65536 | grep -a -m1 '^HTTP/1'
                 """.replace("@PORT@", Integer.toString(port))
                         .replace("@PATH@", Shell.quote(path))
-                        // Last: an id may hold anything, a placeholder too.
+                        // Substitute the id last: it may contain anything, including a placeholder.
                         .replace("@TOKEN@", Shell.quote(escaped(token.id()) + "=" + secret.reveal()));
     }
 
-    /** Proxmox VE takes escapes out of the header (pve-http-server, Formatter.pm), and each byte for a character. */
+    /** Proxmox VE unescapes the header (pve-http-server, Formatter.pm) and reads each byte as one character. */
     private static String escaped(String id) {
         return SPECIAL.matcher(id)
                 .replaceAll(letter -> "%%%02X".formatted((int) letter.group().charAt(0)));
     }
 
-    /** The status that a script's output tells, and its words; empty when none came. */
+    /** Parses the status from the script's output; empty if there was no response. */
     public static Optional<Status> status(String output) {
         Matcher matcher = STATUS.matcher(output);
         return matcher.find()
@@ -100,9 +100,9 @@ public record ApiCall(String path, String why) {
     }
 
     /**
-     * An answer's first line.
+     * A response's status line.
      *
-     * @param code 200: let in and allowed; 401: not let in; 403: let in, and not allowed
+     * @param code 200: authorized; 401: not authenticated; 403: authenticated, but not authorized
      */
     public record Status(int code, String words) {
         @Override

@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Calls that were answered with 401, from one address.
+ * The requests from one address that got status 401.
  *
- * @param last the time of the last one, as the log writes it
+ * @param last the time of the last one, in the log's format
  */
 public record AttemptsFrom(String address, int calls, String last) {
 
     /**
-     * Calls that were not let in since a token was revoked, by node: the log does not say with which token, only from
-     * where.
+     * Reads the rejected requests since a token was revoked, by node. The log records only their address, not the
+     * token.
      *
-     * @param since as {@link TokenRevoker.Revoked#since}
+     * @param since see {@link TokenRevoker.Revoked#since}
      */
     public static Map<String, Reading<List<AttemptsFrom>>> read(TokenOperator operator, Map<String, String> since)
             throws InterruptedException {
@@ -26,7 +26,7 @@ public record AttemptsFrom(String address, int calls, String last) {
             String clock = String.valueOf(since.get(member.name()));
             String stamp = clock.substring(clock.lastIndexOf(' ') + 1);
             if (!stamp.matches("\\d{14}")) {
-                return Reading.unknown("the node's clock was not read");
+                return Reading.unknown("the node's time could not be read");
             }
             try {
                 RootSession.Answer answer =

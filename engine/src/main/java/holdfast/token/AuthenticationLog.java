@@ -7,16 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the daemons wrote of failed authentications in the last day (pve-http-server and pve-access-control; lines of
- * tokens since pve-manager 8.4.17 and 9.1.5, and without the token's id or address). Failures of users stay on the node:
- * people type passwords where their names belong.
+ * The token authentication failures that the daemons logged in the last day (pve-http-server and pve-access-control;
+ * since pve-manager 8.4.17 and 9.1.5, without the token's id or address). Failures of users stay on the node, because
+ * passwords are sometimes typed as user names.
  *
- * @param wrongSecrets {@code invalid token value!}
- * @param expired the names of tokens that had expired, without their users
+ * @param wrongSecrets the number of {@code invalid token value!} lines
+ * @param expired the names of expired tokens, without their users
  */
 public record AuthenticationLog(int wrongSecrets, List<String> expired) {
 
-    /** The journal of the last day only, and only these lines of it. */
+    /** Reads only these lines, and only for the last day. */
     public static final Probe<AuthenticationLog> PROBE = Probe.any(
             "token.authentication-log",
             """
@@ -48,6 +48,6 @@ public record AuthenticationLog(int wrongSecrets, List<String> expired) {
         }
         return ended
                 ? Reading.known(new AuthenticationLog(wrong, expired))
-                : Reading.unknown("the journal was cut off");
+                : Reading.unknown("the journal output is incomplete");
     }
 }

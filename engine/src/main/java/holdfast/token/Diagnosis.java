@@ -17,6 +17,7 @@ import holdfast.probe.Source;
 import holdfast.proxmox.ApiEndpoint;
 import holdfast.proxmox.Certificates;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,21 +31,20 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Why a token does not work, in the order in which somebody who knows Proxmox VE asks: is the API there, do its daemons
- * run, is the token one that is let in, is it let in, is it allowed what it asks for, does its path exist, does privilege
- * separation take away what it was given, are clock and certificate right. Pure.
+ * Diagnoses why a token does not work, in the order an experienced administrator would: API, services, the token's
+ * record, authentication, authorization, path, privilege separation, clock and certificate. Has no side effects.
  */
 public final class Diagnosis {
 
-    /** Beyond this a ticket or a certificate that is right can look wrong. */
+    /** With a larger offset, a valid ticket or certificate can appear invalid. */
     private static final double CLOCK_MILLIS = 60_000;
 
-    /** What is known of one step. */
+    /** The result of one step. */
     public enum State {
         RIGHT,
         WRONG,
         UNKNOWN,
-        /** It was not asked about. */
+        /** The step does not apply, or was not requested. */
         SKIPPED;
 
         public String label() {
@@ -53,12 +53,12 @@ public final class Diagnosis {
     }
 
     /**
-     * One step and its verdict.
+     * One step and its result.
      *
      * @param name such as {@code authentication}
-     * @param because one sentence
-     * @param evidence what it follows from
-     * @param next what to do about it; empty where nothing is wrong
+     * @param because a one-sentence summary
+     * @param evidence the supporting details
+     * @param next the suggested actions; empty if there is no problem
      */
     public record Step(String name, State state, String because, List<String> evidence, List<String> next) {
         public Step {
@@ -68,16 +68,16 @@ public final class Diagnosis {
     }
 
     /**
-     * What is asked.
+     * What to diagnose.
      *
-     * @param privilege with a path: what it should be able to do
+     * @param privilege a privilege that the token should have on the path
      */
     public record Question(Principal token, Optional<String> privilege, Optional<String> path) {}
 
     /**
-     * What one member told.
+     * The data collected from one member.
      *
-     * @param called the API's answer to a call with the token's secret, where the secret was given
+     * @param called the API's response to a request with the token's secret, if a secret was given
      */
     public record Told(Reading<Source> source, Optional<Reading<ApiCall.Status>> called) {}
 
@@ -103,7 +103,7 @@ public final class Diagnosis {
         this.now = now;
     }
 
-    /** What has to be read for it. */
+    /** The probes that a diagnosis requires. */
     public static List<Probe<?>> probes(Question question, int port) {
         return List.of(
                 ApiEndpoint.probe(port),
@@ -114,9 +114,9 @@ public final class Diagnosis {
     }
 
     /**
-     * All steps, in order.
+     * Runs all steps in order.
      *
-     * @param own the nodes' own addresses: refusals of calls from there are proofs, and nobody's trouble
+     * @param own the nodes' own addresses; denied requests from them are holdfast's verification requests, not problems
      */
     public static List<Step> of(
             Question question,
@@ -143,7 +143,7 @@ public final class Diagnosis {
         return member.source().then(probe::read);
     }
 
-    /** What a step finds out of the members: everything wrong, everything that is not known, everything else. */
+    /** A step's observations on all members: problems, unknowns and everything else. */
     private static final class Findings {
         final List<String> wrong = new ArrayList<>();
         final List<String> unknown = new ArrayList<>();
@@ -170,17 +170,18 @@ public final class Diagnosis {
                 case Reading.Unknown<ApiEndpoint>(var why) -> findings.unknown.add(node + ": " + why);
                 case Reading.Known<ApiEndpoint>(var api) -> {
                     if (api.listeners().isEmpty()) {
-                        findings.wrong.add("%s: nothing listens on port %d".formatted(node, port));
+                        findings.wrong.add("%s: nothing is listening on port %d".formatted(node, port));
                     } else if (api.chain().isEmpty()) {
-                        findings.wrong.add("%s: port %d takes connections and finishes no TLS handshake %s"
+                        findings.wrong.add("%s: port %d accepts connections, but the TLS handshake failed %s"
                                 .formatted(node, port, api.complaint()));
                     } else if (api.status().isEmpty()) {
-                        findings.wrong.add("%s: TLS, and no HTTP answer on port %d".formatted(node, port));
+                        findings.wrong.add(
+                                "%s: TLS works on port %d, but there was no HTTP response".formatted(node, port));
                     } else if (!api.status().get().startsWith("200")) {
-                        findings.wrong.add("%s: asked for its realms it answers %s instead of 200"
+                        findings.wrong.add("%s: the request for the realm list returned %s instead of 200"
                                 .formatted(node, api.status().get()));
                     } else {
-                        findings.right.add("%s: %s for the list of realms, which needs no login"
+                        findings.right.add("%s: the unauthenticated request for the realm list returned %s"
                                 .formatted(node, api.status().get()));
                     }
                 }
@@ -188,7 +189,7 @@ public final class Diagnosis {
         });
         return findings.step(
                 "API reachable",
-                "the API answers on port %d, asked from the nodes themselves".formatted(port),
+                "the API responds on port %d to requests from the nodes themselves".formatted(port),
                 "systemctl status pveproxy; journalctl -u pveproxy -n 50",
                 "holdfast scan --checks pveproxy.listening");
     }
@@ -206,7 +207,7 @@ public final class Diagnosis {
         });
         return findings.step(
                 "services",
-                "pveproxy, pvedaemon and pve-cluster run",
+                "pveproxy, pvedaemon and pve-cluster are running",
                 "systemctl status pveproxy pvedaemon pve-cluster");
     }
 
@@ -240,30 +241,30 @@ public final class Diagnosis {
         Optional<Token> record = config.token(token.id());
         long seconds = now.getEpochSecond();
         if (user.isEmpty()) {
-            findings.wrong.add("there is no user %s".formatted(token.owner()));
+            findings.wrong.add("user %s does not exist".formatted(token.owner()));
             next.add("pveum user list");
         } else if (!user.get().enabled()) {
-            findings.wrong.add("its user %s is disabled: none of its tokens is let in".formatted(token.owner()));
+            findings.wrong.add("user %s is disabled, so all of its tokens are rejected".formatted(token.owner()));
             next.add("pveum user modify %s --enable 1".formatted(Shell.quote(token.owner())));
         } else if (user.get().isExpired(seconds)) {
-            findings.wrong.add("its user %s expired on %s: none of its tokens is let in"
+            findings.wrong.add("user %s expired on %s, so all of its tokens are rejected"
                     .formatted(token.owner(), day(user.get().expires())));
             next.add("pveum user modify %s --expire 0".formatted(Shell.quote(token.owner())));
         }
         if (user.isPresent() && record.isEmpty()) {
             List<String> others =
                     config.tokensOf(token.owner()).stream().map(Token::name).toList();
-            findings.wrong.add("%s has no token named %s; it has %s"
+            findings.wrong.add("%s has no token named %s; existing tokens: %s"
                     .formatted(
                             token.owner(), token.tokenName(), others.isEmpty() ? "none" : String.join(", ", others)));
             next.add("holdfast token create " + quoted());
         }
         record.filter(one -> one.isExpired(seconds)).ifPresent(one -> {
-            findings.wrong.add("it expired on %s%s"
+            findings.wrong.add("the token expired on %s%s"
                     .formatted(
                             day(one.expires()),
                             one.expires() < 1_200_000_000L
-                                    ? ": it was born expired, a number of seconds was taken for a date"
+                                    ? ": it was never valid, because a duration was entered instead of a timestamp"
                                     : ""));
             next.add("holdfast token rotate " + quoted());
         });
@@ -275,27 +276,27 @@ public final class Diagnosis {
                             one.expires() == 0 ? "never" : day(one.expires())));
             switch (files.secrets()) {
                 case Reading.Unknown<java.util.SortedSet<String>>(var why) ->
-                    findings.unknown.add("whether it has a secret: " + why);
+                    findings.unknown.add("cannot determine whether the token has a secret: " + why);
                 case Reading.Known<java.util.SortedSet<String>>(var ids) -> {
                     if (!ids.contains(token.id())) {
-                        findings.wrong.add("token.cfg has no secret for it: nobody can be let in with it");
+                        findings.wrong.add("token.cfg has no secret for the token, so it cannot authenticate");
                         next.add("holdfast token rotate " + quoted());
                     }
                 }
             }
         });
         if (!known().get().others().isEmpty()) {
-            findings.wrong.add("the members disagree about it: %s say something else than %s"
+            findings.wrong.add("the access files on %s differ from those on %s"
                     .formatted(
                             String.join(", ", known().get().others().keySet()),
                             String.join(", ", known().get().consistentMembers())));
             next.add("holdfast quorum");
         }
         return findings.step(
-                "token", "it exists, is not expired, and its user is enabled", next.toArray(String[]::new));
+                "token", "the token exists and has not expired, and its user is enabled", next.toArray(String[]::new));
     }
 
-    /** Whether nothing in the record keeps it out, as far as that is known. */
+    /** Whether the token's record has no known problem. */
     private boolean recordIsRight() {
         return record().state() != State.WRONG;
     }
@@ -306,7 +307,7 @@ public final class Diagnosis {
             return new Step(
                     "authentication",
                     State.SKIPPED,
-                    "mend what is wrong with the token first: until then nobody is let in with it",
+                    "fix the token first: it cannot authenticate until then",
                     List.of(),
                     List.of());
         }
@@ -326,7 +327,7 @@ public final class Diagnosis {
                     case Reading.Known<ApiCall.Status>(var status) -> {
                         refused |= status.code() == 401;
                         (status.code() == 200 || status.code() == 403 ? findings.right : findings.wrong)
-                                .add("%s: a call with the given secret was answered with %s".formatted(node, status));
+                                .add("%s: a request with the given secret returned %s".formatted(node, status));
                     }
                 }
             }
@@ -337,40 +338,42 @@ public final class Diagnosis {
             if (read(told, AuthenticationLog.PROBE) instanceof Reading.Known<AuthenticationLog>(var log)) {
                 wrongSecrets += log.wrongSecrets();
                 if (log.expired().contains(question.token().tokenName())) {
-                    // The log leaves out whose: a token that is right now is not accused by the name of another.
+                    // The log omits the user, so do not blame a valid token for another one with the same name.
                     (recordIsRight() ? findings.right : findings.wrong)
-                            .add("%s: its log says that a token '%s' of some user was refused since it had expired"
+                            .add("%s: the journal shows that an expired token named '%s' was rejected (user not logged)"
                                     .formatted(node, question.token().tokenName()));
                 }
             }
         }
-        // Where somebody tried, the logs decide nothing.
+        // After a real request, unreadable logs do not affect the result.
         (called ? findings.right : findings.unknown).addAll(unread);
         letIn.sort(java.util.Comparator.comparing(Trace.Call::at));
         if (!letIn.isEmpty()) {
             Trace.Call last = letIn.get(letIn.size() - 1);
-            findings.right.add("the access log names it %d times, last at %s from %s: then its secret was right"
-                    .formatted(letIn.size(), last.at(), last.address()));
+            findings.right.add(
+                    "the access log has %s with the token, the last at %s from %s, so the secret was valid then"
+                            .formatted(Plural.count(letIn.size(), "request"), last.at(), last.address()));
         } else if (!called) {
             findings.unknown.add(
-                    "the access log never names it: it was not used, or never let in; a refused call leaves no name");
+                    "the token is not in the access log: it was either not used or always rejected (rejected requests have no name)");
         }
         if (wrongSecrets > 0) {
-            String line =
-                    "%d calls with a wrong secret were refused in the last day; the log does not say of which token"
-                            .formatted(wrongSecrets);
+            String line = "%s with a wrong secret in the last day; the log does not identify the token"
+                    .formatted(Plural.count(wrongSecrets, "rejected request"));
             (letIn.isEmpty() && !called ? findings.unknown : findings.right).add(line);
         }
         return findings.step(
                 "authentication",
-                called ? "it is let in with the given secret" : "it was let in, as the access log tells",
+                called
+                        ? "the token authenticates with the given secret"
+                        : "the access log shows that the token authenticated successfully",
                 !called
-                        ? "try it: holdfast token diagnose %s --secret-from FILE".formatted(quoted())
+                        ? "test the secret: holdfast token diagnose %s --secret-from FILE".formatted(quoted())
                         : !refused
                                 ? "holdfast scan --checks 'pveproxy.*'"
                                 : recordIsRight()
-                                        ? "the secret is not the token's: holdfast token rotate " + quoted()
-                                        : "see the step before: with any secret it would be refused");
+                                        ? "the secret does not match; get a new one: holdfast token rotate " + quoted()
+                                        : "fix the previous step first: the token is rejected regardless of its secret");
     }
 
     private Step authorization() {
@@ -390,7 +393,8 @@ public final class Diagnosis {
         refused.entrySet().stream()
                 .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
                 .limit(5)
-                .forEach(entry -> findings.right.add("403, %d times: %s".formatted(entry.getValue(), entry.getKey())));
+                .forEach(entry -> findings.right.add(
+                        "%s denied with 403: %s".formatted(Plural.count(entry.getValue(), "request"), entry.getKey())));
         if (question.privilege().isPresent() && question.path().isPresent()) {
             if (known().isEmpty()) {
                 return unread("authorization");
@@ -413,8 +417,8 @@ public final class Diagnosis {
                                     Shell.quote(question.token().tokenName())));
         }
         if (count > 0) {
-            findings.wrong.add("it is let in, and was refused with 403 %d times: it lacks a right, its secret is fine"
-                    .formatted(count));
+            findings.wrong.add("the secret is valid, but the token lacks a permission: %s denied with 403"
+                    .formatted(Plural.count(count, "request")));
             return findings.step(
                     "authorization",
                     "",
@@ -424,7 +428,7 @@ public final class Diagnosis {
         return new Step(
                 "authorization",
                 State.SKIPPED,
-                "the access log has no 403 of it; --privilege and --path ask about one right",
+                "the access log has no 403 for the token; use --privilege and --path to test a permission",
                 List.of(),
                 List.of());
     }
@@ -441,17 +445,17 @@ public final class Diagnosis {
         String text = path.get();
         Findings findings = new Findings();
         if (text.matches("/vms/\\d{1,9}") && !files.mayHaveGuest(Integer.parseInt(text.substring(5)))) {
-            findings.wrong.add("there is no guest %s in this cluster".formatted(text.substring(5)));
+            findings.wrong.add("guest %s does not exist in this cluster".formatted(text.substring(5)));
         } else if (text.startsWith("/storage/")
                 && files.storages() instanceof Reading.Known<java.util.SortedSet<String>>(var storages)
                 && !storages.contains(text.substring(9))) {
-            findings.wrong.add("there is no storage %s in this cluster".formatted(text.substring(9)));
+            findings.wrong.add("storage %s does not exist in this cluster".formatted(text.substring(9)));
         } else if (text.startsWith("/pool/") && !files.config().pools().containsKey(text.substring(6))) {
-            findings.wrong.add("there is no pool %s in this cluster".formatted(text.substring(6)));
+            findings.wrong.add("pool %s does not exist in this cluster".formatted(text.substring(6)));
         } else if (text.startsWith("/access/realms")) {
-            findings.wrong.add("the path of realms is /access/realm, without an s at its end");
+            findings.wrong.add("the path for realms is /access/realm, not /access/realms");
         }
-        return findings.step("path", "%s is there".formatted(text), "pvesh get /cluster/resources");
+        return findings.step("path", "%s exists".formatted(text), "pvesh get /cluster/resources");
     }
 
     private Step separation() {
@@ -461,7 +465,7 @@ public final class Diagnosis {
             return unread("privilege separation");
         }
         if (token.isEmpty()) {
-            return new Step("privilege separation", State.SKIPPED, "there is no such token", List.of(), List.of());
+            return new Step("privilege separation", State.SKIPPED, "the token does not exist", List.of(), List.of());
         }
         UserConfig config = known().get().files().config();
         Permissions permissions = new Permissions(config);
@@ -471,7 +475,7 @@ public final class Diagnosis {
             return new Step(
                     "privilege separation",
                     State.RIGHT,
-                    "it has none: it may do all that %s may"
+                    "privilege separation is disabled, so the token has all permissions of %s"
                             .formatted(token.get().user()),
                     List.of(),
                     List.of());
@@ -480,7 +484,7 @@ public final class Diagnosis {
                 .filter(grant -> grant.subject().equals(question.token()))
                 .toList();
         if (own.isEmpty()) {
-            findings.wrong.add("it has privilege separation and no ACL entry of its own: it may do nothing");
+            findings.wrong.add("the token has privilege separation but no ACL entries, so it has no permissions");
             next.add("pveum acl modify PATH --tokens %s --roles ROLE".formatted(quoted()));
         }
         for (Grant grant : own) {
@@ -489,9 +493,9 @@ public final class Diagnosis {
             lost.removeAll(
                     permissions.at(question.token(), grant.path()).privileges().keySet());
             if (lost.isEmpty()) {
-                findings.right.add("%s by acl line %d counts in full".formatted(grant.words(), grant.line()));
+                findings.right.add("%s (user.cfg line %d) is fully effective".formatted(grant.words(), grant.line()));
             } else {
-                findings.wrong.add("%s by acl line %d does not give it %s: %s lacks that there"
+                findings.wrong.add("%s (user.cfg line %d) does not grant %s, which user %s lacks on that path"
                         .formatted(
                                 grant.words(),
                                 grant.line(),
@@ -503,7 +507,7 @@ public final class Diagnosis {
         }
         return findings.step(
                 "privilege separation",
-                "its user has what it was given, so it has it too",
+                "the token's user has all privileges that are granted to the token",
                 next.toArray(String[]::new));
     }
 
@@ -514,13 +518,11 @@ public final class Diagnosis {
                 case Reading.Unknown<ClockOffset>(var why) -> findings.unknown.add(node + ": " + why);
                 case Reading.Known<ClockOffset>(var offset) ->
                     (Math.abs(offset.millis()) > CLOCK_MILLIS ? findings.wrong : findings.right)
-                            .add("%s: its clock is %.1f s from this machine's".formatted(node, offset.millis() / 1000));
+                            .add("%s: the clock differs from this machine's by %.1f s"
+                                    .formatted(node, offset.millis() / 1000));
             }
         });
-        return findings.step(
-                "clock",
-                "the nodes' clocks are right, measured against this machine's",
-                "holdfast scan --checks 'time.*'");
+        return findings.step("clock", "the nodes' clocks match this machine's", "holdfast scan --checks 'time.*'");
     }
 
     private Step certificate() {
@@ -536,13 +538,13 @@ public final class Diagnosis {
                                         node,
                                         port,
                                         days < 0
-                                                ? "has expired: clients refuse it"
+                                                ? "has expired, so clients reject it"
                                                 : "is valid for %d days".formatted(days)));
             } else {
                 findings.unknown.add("%s: no certificate was served".formatted(node));
             }
         });
         return findings.step(
-                "certificate", "the certificates that are served are valid", "holdfast scan --checks 'certificate.*'");
+                "certificate", "the served certificates are valid", "holdfast scan --checks 'certificate.*'");
     }
 }

@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A rotation by overlap: a second token with the same rights takes the place of the first, which is revoked when the
- * second is known to be in use. A token cannot be renamed, so the name gets a number: {@code ci}, {@code ci-r2},
+ * Rotation with an overlap: a second token with the same permissions replaces the first, which is revoked once the
+ * second is known to be in use. Tokens cannot be renamed, so the name gets a number: {@code ci}, {@code ci-r2},
  * {@code ci-r3}.
  */
 public final class Rotation {
@@ -27,13 +27,13 @@ public final class Rotation {
 
     private Rotation() {}
 
-    /** A token's name without the number of a rotation. */
+    /** A token's name without the rotation number. */
     public static String family(String name) {
         Matcher matcher = NUMBERED.matcher(name);
         return matcher.matches() ? matcher.group(1) : name;
     }
 
-    /** The id of the token that takes the place of another: the next number that is free. */
+    /** The id for a token's replacement, with the next free number. */
     public static Principal successor(UserConfig config, Token token) {
         Matcher matcher = NUMBERED.matcher(token.name());
         boolean numbered = matcher.matches();
@@ -48,12 +48,12 @@ public final class Rotation {
         }
     }
 
-    /** The token that is about to take a token's place, where its rotation was begun. */
+    /** The token's replacement, if a rotation has been started. */
     public static Optional<Token> begun(UserConfig config, Token token) {
         return config.tokensOf(token.user()).stream()
                 .filter(other ->
                         other.note().replaces().filter(token.name()::equals).isPresent())
-                // A word that stayed behind when an older token of that name went: this one was made later.
+                // Ignore a stale marker that refers to an older token of the same name.
                 .filter(other -> token.note().created().isEmpty()
                         || other.note().rotated().isEmpty()
                         || !other.note()
@@ -64,7 +64,7 @@ public final class Rotation {
     }
 
     /**
-     * What the successor's comment says. Whatever else the old one's comment says goes with the old one.
+     * The successor's metadata. Other text in the old comment is not carried over.
      *
      * @param today in UTC
      */
@@ -83,42 +83,45 @@ public final class Rotation {
                 Optional.of(token.name()));
     }
 
-    /** The comment of a successor whose predecessor is gone. */
+    /** The successor's metadata after its predecessor is revoked. */
     public static TokenNote finished(TokenNote note) {
         return new TokenNote(note.owner(), note.purpose(), note.created(), note.rotated(), Optional.empty());
     }
 
-    /** So many of its usual intervals without a call, and a client has moved or is gone. */
+    /** After this many of its usual intervals without a request, a client has switched or stopped. */
     private static final int INTERVALS = 3;
 
-    /** Clocks and logs of several members are never closer than that. */
+    /** The clocks and logs of several members are not more precise than this. */
     private static final Duration SHORTEST = Duration.ofMinutes(2);
 
-    /** What came on one day only may come once a week, at any hour: a few calls in a row are no rhythm. */
+    /**
+     * A request seen on only one day may recur weekly, at any hour. A few consecutive requests do not establish an
+     * interval.
+     */
     private static final Duration ONCE = Duration.ofDays(8);
 
     private static final Duration DAY = Duration.ofDays(1);
 
     /**
-     * Whether the old token may go.
+     * Whether the old token can be revoked.
      *
-     * @param because one sentence
+     * @param because a one-sentence summary
      */
     public record Readiness(boolean ready, String because) {}
 
     /**
-     * Judges by the access logs of all members: the new token was let in from every address from which the old one was,
-     * and each kind of call that the old one made has not come for several of its usual intervals. Clients behind one
-     * address are told apart by nothing else.
+     * Evaluates the access logs of all members. The new token must have been used from every address that used the old
+     * one, and each type of request with the old token must have been absent for several of its usual intervals.
+     * Nothing else distinguishes clients behind one address.
      *
-     * @param own the nodes' own addresses: from there come the calls that proved a token, which are no use of it
+     * @param own the nodes' own addresses, the source of verification requests, which do not count as use
      */
     public static Readiness readiness(TokenCalls calls, Token old, Token successor, Set<String> own) {
         if (calls.cut()) {
-            // What was left out may be a use of the old one: anybody can fill the log by asking for many things.
+            // The dropped rows may include the old token: any client can fill the log with varied requests.
             return new Readiness(
                     false,
-                    "whether %s is still used is not known: the access log has more kinds of calls than are counted"
+                    "cannot determine whether %s is still in use: the access log has too many distinct requests"
                             .formatted(old.id()));
         }
         List<TokenCalls.Kind> moved = calls.calls().stream()
@@ -126,8 +129,7 @@ public final class Rotation {
                 .toList();
         Optional<Instant> began = moved.stream().map(TokenCalls.Kind::first).min(Instant::compareTo);
         if (began.isEmpty()) {
-            return new Readiness(
-                    false, "%s was not used yet, as far as the access log tells".formatted(successor.id()));
+            return new Readiness(false, "the access log shows no use of %s yet".formatted(successor.id()));
         }
         Instant last = moved.stream()
                 .map(TokenCalls.Kind::last)
@@ -146,7 +148,7 @@ public final class Rotation {
         if (!addresses.isEmpty()) {
             return new Readiness(
                     false,
-                    "%s is used (last %s), but not from %s, from where %s was used"
+                    "%s is in use (last at %s), but not yet from %s, which used %s"
                             .formatted(successor.id(), last, String.join(", ", addresses), old.id()));
         }
         return left.stream()
@@ -154,7 +156,7 @@ public final class Rotation {
                 .max(Comparator.comparing(Rotation::quietFrom))
                 .map(kind -> new Readiness(
                         false,
-                        "%s is used (last %s), but so is %s still, from %s: %s came last at %s, and %s; without it %s can go from %s on"
+                        "%s is in use (last at %s), but %s is still used from %s: %s was last seen at %s (%s); if that request does not recur, %s can be revoked after %s"
                                 .formatted(
                                         successor.id(),
                                         last,
@@ -163,16 +165,18 @@ public final class Rotation {
                                         kind.request(),
                                         kind.last(),
                                         kind.times() == 1
-                                                ? "only once"
+                                                ? "seen only once"
                                                 : isRegular(kind)
-                                                        ? "every %d s at the most"
+                                                        ? "at intervals of up to %d s"
                                                                 .formatted(kind.longest()
                                                                         .toSeconds())
-                                                        : "only on one day",
+                                                        : "seen on only one day",
                                         old.id(),
                                         quietFrom(kind))))
                 .orElseGet(() -> new Readiness(
-                        true, "%s is used (last %s), and %s no more".formatted(successor.id(), last, old.id())));
+                        true,
+                        "%s is in use (last at %s), and %s is no longer used"
+                                .formatted(successor.id(), last, old.id())));
     }
 
     /** A member that forwards a call logs the client's address; the member that receives it logs the first member's. */
@@ -188,27 +192,27 @@ public final class Rotation {
                 .sorted()
                 .toList();
         return clients.isEmpty()
-                ? "the member %s or a client whose call it forwarded".formatted(kind.address())
-                : "%s (forwarded by the member %s)".formatted(String.join(", ", clients), kind.address());
+                ? "member %s or a client whose request it forwarded".formatted(kind.address())
+                : "%s (forwarded by member %s)".formatted(String.join(", ", clients), kind.address());
     }
 
-    /** From when on nobody is expected to make this kind of call with the old token. */
+    /** The time after which this type of request is no longer expected with the old token. */
     private static Instant quietFrom(TokenCalls.Kind kind) {
         Duration quiet = isRegular(kind) ? kind.longest().multipliedBy(INTERVALS) : ONCE;
         return kind.last().plus(quiet.compareTo(SHORTEST) > 0 ? quiet : SHORTEST);
     }
 
-    /** Whether it was seen for long enough to know when it comes again. */
+    /** Whether the request was observed for long enough to predict its interval. */
     private static boolean isRegular(TokenCalls.Kind kind) {
         return Duration.between(kind.first(), kind.last()).compareTo(DAY) >= 0;
     }
 
-    /** Whether holdfast may have made it to prove a token: what it asks and is refused is not counted anyway. */
+    /** Whether this may be holdfast's own verification request. Its denied requests are not counted anyway. */
     private static boolean isProof(TokenCalls.Kind kind, Set<String> own) {
         return isOwn(kind.address(), own) && kind.request().endsWith("/json" + ApiCall.VERSION.path());
     }
 
-    /** Whether an address is a node's own: what holdfast itself asks comes from there. */
+    /** Whether the address belongs to a node. holdfast's own requests come from such addresses. */
     static boolean isOwn(String address, Set<String> own) {
         return address.startsWith("127.") || address.equals("::1") || own.contains(address);
     }

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The daemons that an API call goes through, and systemd's word on each (systemctl(1)).
+ * The systemd state of the daemons that handle an API request (systemctl(1)).
  *
  * @param states ActiveState by unit, such as {@code pveproxy.service}
  */
@@ -32,7 +32,8 @@ public record Services(Map<String, String> states) {
                     }
                 }
                 if (states.size() != 3) {
-                    throw new IllegalArgumentException("systemctl told of %d units".formatted(states.size()));
+                    throw new IllegalArgumentException(
+                            "systemctl reported %d units instead of 3".formatted(states.size()));
                 }
                 return new Services(states);
             });

@@ -32,10 +32,10 @@ public final class TokenCreator {
     }
 
     /**
-     * A token that was made.
+     * A newly created token.
      *
      * @param secret its secret, for the sink
-     * @param verified what was looked at, a sentence each
+     * @param verified one line for each verification
      */
     public record Made(Principal token, Secret secret, List<String> verified) {
         public Made {
@@ -43,23 +43,31 @@ public final class TokenCreator {
         }
     }
 
-    /** What becomes of a secret. */
+    /** Receives a secret. */
     public interface Sink {
-        /** @throws IOException when the secret did not arrive */
+        /**
+         * Delivers the secret.
+         *
+         * @throws IOException if delivery failed
+         */
         void hand(Principal token, Secret secret) throws IOException;
     }
 
-    /** A request that depends on how things stand. */
+    /** Builds a request from the current configuration. */
     public interface Requested {
-        /** @throws TokenException when it cannot be made */
+        /**
+         * Builds the request.
+         *
+         * @throws TokenException if the token cannot be created
+         */
         TokenRequest from(UserConfig config) throws TokenException;
     }
 
     /**
-     * Makes a token, gives it its ACLs, proves with real calls what it may and may not, and hands its secret over. If any
-     * of that fails the token is removed again.
+     * Creates a token, adds its ACL entries, verifies it with real API requests, and delivers its secret. If any step
+     * fails, the token is removed again.
      *
-     * @param port the API's port
+     * @param port the API port
      */
     public Made make(Requested requested, int port, Sink sink) throws TokenException, InterruptedException {
         Fresh fresh = operator.fresh();
@@ -76,14 +84,15 @@ public final class TokenCreator {
         String add = Pveum.add(own, request.expires(), request.separated(), request.note());
         List<String> grants = request.separated() ? Pveum.grants(own, request.grants()) : List.of();
         List<Entry.CommandChange> commands = new ArrayList<>();
-        // As it is recorded it prints nothing: whoever runs it again by hand has no use for the secret.
+        // The recorded command discards its output, so that running it again manually does not print a secret.
         commands.add(new Entry.CommandChange(
                 add + " >/dev/null",
-                "make the token " + token.id(),
-                // It may have been revoked since; a run that finds it gone has nothing to do.
+                "create token " + token.id(),
+                // The token may have been revoked since; the undo then has nothing to do.
                 "! %s || %s".formatted(Pveum.there(own), Pveum.remove(own)),
                 List.of()));
-        grants.forEach(grant -> commands.add(new Entry.CommandChange(grant, "give it its rights", "", List.of())));
+        grants.forEach(
+                grant -> commands.add(new Entry.CommandChange(grant, "add an ACL entry for the token", "", List.of())));
         operator.record("token.create", fresh.executor(), commands);
         Secret secret = null;
         List<String> withdrawals = new ArrayList<>();
@@ -96,14 +105,14 @@ public final class TokenCreator {
             }
             List<String> verified = proved(fresh, token, secret, request, port);
             sink.hand(token, secret);
-            operator.finished(Entry.State.APPLIED, "made " + token.id());
+            operator.finished(Entry.State.APPLIED, "created " + token.id());
             return new Made(token, secret, verified);
         } catch (TokenException | NodeException e) {
             String why = e instanceof TokenException known ? known.why() : ((NodeException) e).why();
             throw removedAgain(fresh.executor(), own, withdrawals, secret != null, why);
         } catch (IOException e) {
             throw removedAgain(
-                    fresh.executor(), own, withdrawals, true, "the secret could not be handed over: " + e.getMessage());
+                    fresh.executor(), own, withdrawals, true, "failed to deliver the secret: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw removedAgain(fresh.executor(), own, withdrawals, secret != null, "interrupted");
@@ -112,18 +121,18 @@ public final class TokenCreator {
 
     private TokenException removedAgain(
             Member executor, Principal token, List<String> withdrawals, boolean made, String why) {
-        // A token whose secret nobody has must not stay behind, also when somebody does not want to wait any more.
+        // A token whose secret was never delivered must be removed, even after an interrupt.
         boolean interrupted = Thread.interrupted();
         try {
             for (String withdrawal : withdrawals) {
                 try {
                     TokenOperator.run(executor, withdrawal);
                 } catch (TokenException | NodeException e) {
-                    // It may not have been given; and without its token the entry counts for nothing.
+                    // The entry may not have been added, and it has no effect without its token.
                 }
             }
             try {
-                // When the command's answer was lost the token may be there all the same.
+                // If the command's output was lost, the token may exist anyway.
                 boolean there = made
                         || holds(
                                 executor,
@@ -134,12 +143,13 @@ public final class TokenCreator {
                     TokenOperator.run(executor, Pveum.remove(token));
                 }
                 operator.finished(Entry.State.ROLLED_BACK, why);
-                return new TokenException(false, "%s; the token %s is not there".formatted(why, token.id()));
+                return new TokenException(
+                        false, "%s; token %s was not created or has been removed again".formatted(why, token.id()));
             } catch (TokenException | NodeException e) {
                 operator.finished(Entry.State.UNCONFIRMED, why);
                 return new TokenException(
                         true,
-                        "%s; and the token %s may still be there: look, and if so: %s"
+                        "%s; token %s may still exist; if it does, remove it: %s"
                                 .formatted(why, token.id(), Pveum.remove(token)));
             }
         } finally {
@@ -153,7 +163,7 @@ public final class TokenCreator {
         Source source = member.session().read(AccessFiles.PROBE.commands().toList());
         return switch (AccessFiles.PROBE.read(source)) {
             case Reading.Known<AccessFiles>(var files) -> what.test(files.config());
-            // A file system that hangs says nothing of what is in it.
+            // If the file system hangs, its content is unknown.
             case Reading.Unknown<AccessFiles>(var why) -> throw new TokenException(true, why);
         };
     }
@@ -168,10 +178,10 @@ public final class TokenCreator {
                 return Secret.of(value.text().toCharArray());
             }
         }
-        throw new TokenException(true, "pveum did not tell the secret of %s".formatted(token.id()));
+        throw new TokenException(true, "pveum did not return the secret of %s".formatted(token.id()));
     }
 
-    /** The call that must be allowed, and one that must be refused, on every member that was reached. */
+    /** Makes one request that must succeed and one that must be denied, on every reachable member. */
     private List<String> proved(Fresh fresh, Principal token, Secret secret, TokenRequest request, int port)
             throws TokenException, NodeException, InterruptedException {
         Member executor = fresh.executor();
@@ -181,7 +191,7 @@ public final class TokenCreator {
         }
         Permissions permissions = new Permissions(files.config());
         if (files.config().token(token.id()).isEmpty()) {
-            throw new TokenException(true, "the new token is not in user.cfg on " + executor.name());
+            throw new TokenException(true, "the new token is missing from user.cfg on " + executor.name());
         }
         for (UserConfig.Grant grant : request.separated() ? request.grants() : List.<UserConfig.Grant>of()) {
             if (files.config().grants().stream()
@@ -189,28 +199,30 @@ public final class TokenCreator {
                             && one.subject().equals(token)
                             && one.role().equals(grant.role())
                             && one.propagate() == grant.propagate())) {
-                throw new TokenException(true, "%s was not given to it".formatted(grant.words()));
+                throw new TokenException(
+                        true, "the ACL entry %s is missing after it was added".formatted(grant.words()));
             }
         }
         Principal own = files.config().own(token);
         List<String> verified = new ArrayList<>();
-        verified.add("200 for %s, asked of %s"
+        verified.add("status 200 for %s on %s"
                 .formatted(ApiCall.VERSION.path(), expect(executor, own, secret, ApiCall.VERSION, port, 200)));
         Optional<ApiCall> forbidden = ApiCall.forbidden(permissions, token, fresh.nodeName());
         if (forbidden.isPresent()) {
             expect(executor, own, secret, forbidden.get(), port, 403);
-            verified.add("403 for " + forbidden.get().why());
+            verified.add("status 403 for " + forbidden.get().why());
         } else {
             Secret wrong = Secret.of(UUID.randomUUID().toString().toCharArray());
             expect(executor, own, wrong, ApiCall.VERSION, port, 401);
-            verified.add("401 with a wrong secret: it lacks nothing that it could be refused");
+            verified.add("status 401 with a wrong secret (the token is unrestricted, so a 403 could not be tested)");
         }
         return verified;
     }
 
     /**
-     * The members that answered so. Another answer of any of them is an error; so is none of the one that the token was
-     * made on, while the API of another may be down for reasons of its own.
+     * Returns the members that responded with the expected status. Any other status is an error. A missing response is
+     * an error only on the member that created the token, because another member's API may be down for unrelated
+     * reasons.
      */
     private String expect(Member executor, Principal token, Secret secret, ApiCall call, int port, int code)
             throws TokenException, InterruptedException {
@@ -225,15 +237,17 @@ public final class TokenCreator {
                     if (status.code() == code) {
                         right.add(node);
                     } else {
-                        wrong.add("%s answered %s".formatted(node, status));
+                        wrong.add("%s returned %s".formatted(node, status));
                     }
                 }
             }
         });
         if (!wrong.isEmpty()) {
             throw new TokenException(
-                    true, "%s should be answered with %d: %s".formatted(call.path(), code, String.join("; ", wrong)));
+                    true,
+                    "the request for %s did not return status %d: %s"
+                            .formatted(call.path(), code, String.join("; ", wrong)));
         }
-        return String.join(", ", right) + (mute.isEmpty() ? "" : "; not told by " + String.join("; ", mute));
+        return String.join(", ", right) + (mute.isEmpty() ? "" : "; no response from " + String.join("; ", mute));
     }
 }

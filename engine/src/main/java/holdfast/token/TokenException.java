@@ -1,6 +1,6 @@
 package holdfast.token;
 
-/** Something could not be done; the message says what, where, and how it stands now. */
+/** A token operation failed. The message states what failed, where, and the resulting state. */
 public final class TokenException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class TokenException extends Exception {
         this.changed = changed;
     }
 
-    /** Refuses, with nothing changed. */
+    /** Creates a failure that occurred before any change. */
     public static TokenException refused(String why) {
         return new TokenException(false, "nothing was changed: " + why);
     }
@@ -21,7 +21,7 @@ public final class TokenException extends Exception {
         return String.valueOf(getMessage());
     }
 
-    /** Whether something is changed that was not put back. */
+    /** Whether a change was made that was not rolled back. */
     public boolean changed() {
         return changed;
     }

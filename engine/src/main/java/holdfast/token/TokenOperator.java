@@ -42,19 +42,19 @@ import java.util.stream.Stream;
  */
 public final class TokenOperator implements AutoCloseable {
 
-    /** A second of Perl each, more under load; pveum itself waits ten seconds for a lock. */
+    /** Each command takes a second of Perl, more under load, and pveum waits up to ten seconds for a lock. */
     private static final Duration COMMAND = Duration.ofSeconds(40);
 
-    /** A refused call is answered after three seconds, on purpose (pve-http-server). */
+    /** Proxmox VE deliberately delays the response to a rejected request by three seconds (pve-http-server). */
     private static final Duration CALL = Duration.ofSeconds(20);
 
     static final Duration READ = Duration.ofSeconds(15);
     static final int OUTPUT = 256 * 1024;
 
-    /** So many members are asked at the same time; each piece of work has deadlines of its own. */
+    /** The number of members queried concurrently. Each task has its own timeouts. */
     private static final int SIDE_BY_SIDE = 32;
 
-    /** A token's secret is a UUID; a command that fails after it printed one must not carry it into a message. */
+    /** Matches a token secret, so that a command that fails after printing one does not leak it into a message. */
     private static final Pattern SECRET = Pattern.compile("(?i)[0-9a-f]{8}-(?:[0-9a-f]{4}-){3}[0-9a-f]{12}");
 
     record Member(Assignment assignment, RootSession session) {
@@ -81,10 +81,10 @@ public final class TokenOperator implements AutoCloseable {
     /**
      * Logs in to all members.
      *
-     * @param cluster what the cluster is called in the journal
-     * @param assignments its members; one that cannot be reached is named by {@link #unreached}
-     * @param journal is told of every change before it is made
-     * @throws TokenException when no member can be reached
+     * @param cluster the cluster's name in the journal
+     * @param assignments its members; {@link #unreached} lists the unreachable ones
+     * @param journal records every change before it is made
+     * @throws TokenException if no member is reachable
      */
     public static TokenOperator open(
             Sessions sessions, String cluster, List<Assignment> assignments, Progress progress, Recorder journal)
@@ -110,7 +110,7 @@ public final class TokenOperator implements AutoCloseable {
             }
         }
         if (members.isEmpty()) {
-            throw new TokenException(false, "no member of %s can be reached: %s".formatted(cluster, words(unreached)));
+            throw new TokenException(false, "no member of %s is reachable: %s".formatted(cluster, words(unreached)));
         }
         return new TokenOperator(cluster, members, unreached, sessions.time(), journal);
     }
@@ -121,7 +121,7 @@ public final class TokenOperator implements AutoCloseable {
                 .collect(Collectors.joining("; "));
     }
 
-    /** The members that could not be reached, and why. */
+    /** The unreachable members, with the reasons. */
     public Map<String, String> unreached() {
         return Collections.unmodifiableMap(unreached);
     }
@@ -135,10 +135,10 @@ public final class TokenOperator implements AutoCloseable {
         members.forEach(member -> member.session().close());
     }
 
-    /** What the executing member says of access now, and of its own name. */
+    /** The executing member's current access files and node name. */
     record Fresh(Member executor, AccessFiles files, String nodeName) {}
 
-    /** The first member that can be written to; why none can be otherwise. */
+    /** Reads the first writable member, or fails with the reason for each member. */
     Fresh fresh() throws TokenException {
         List<String> why = new ArrayList<>();
         for (Member member : members) {
@@ -169,7 +169,7 @@ public final class TokenOperator implements AutoCloseable {
         }
         throw new TokenException(
                 false,
-                "nothing was changed: no member of %s can be written to now: %s"
+                "nothing was changed: no member of %s is currently writable: %s"
                         .formatted(cluster, Clean.line(String.join("; ", why), 900)));
     }
 
@@ -195,14 +195,14 @@ public final class TokenOperator implements AutoCloseable {
         try {
             journal.add(new Entry.Finished(time.instant(), cluster, state, Clean.line(message, 500)));
         } catch (JournalException e) {
-            // What was done is done, and told on the screen; the journal then shows an interrupted run.
+            // The change is complete and reported on screen. The journal will show an interrupted run.
             return;
         }
     }
 
     /**
-     * Runs one command of pveum and writes it down in the node's syslog. Of the warnings with which pveum begins when
-     * user.cfg has lines that it does not know nothing leaves the node: it repeats those lines, whatever is in them.
+     * Runs one pveum command and logs it to the node's syslog. pveum's warnings about invalid lines in user.cfg never
+     * leave the node, because they quote those lines, whatever they contain.
      */
     static String run(Member member, String command) throws NodeException, TokenException {
         String said = Clean.line(command.replaceFirst("^LC_ALL=\\S+ ", ""), 300);
@@ -211,21 +211,22 @@ public final class TokenOperator implements AutoCloseable {
                 status=$?
                 printf '%%s\\n' "$said" | grep -av '^user config - '
                 [ "$status" = 0 ] || exit "$status"
-                # What was done is done where syslog does not take the line.
+                # The command has succeeded even if syslog rejects the line.
                 logger -t holdfast %s || :
                 """.formatted(command, Shell.quote(said)), COMMAND, OUTPUT);
         if (!answer.ok()) {
             throw new TokenException(
-                    false, "%s on %s: %s".formatted(said, member.name(), Clean.line(complaint(answer.output()), 400)));
+                    false,
+                    "%s failed on %s: %s".formatted(said, member.name(), Clean.line(complaint(answer.output()), 400)));
         }
         return answer.output();
     }
 
     private static String withoutSecrets(String output) {
-        return SECRET.matcher(output).replaceAll("(a secret)");
+        return SECRET.matcher(output).replaceAll("(secret redacted)");
     }
 
-    /** pveum repeats itself while it waits for a lock; its last words tell why. */
+    /** pveum prints repeated messages while it waits for a lock. The last lines give the cause. */
     private static String complaint(String output) {
         return withoutSecrets(output)
                 .lines()
@@ -237,9 +238,9 @@ public final class TokenOperator implements AutoCloseable {
     }
 
     /**
-     * Makes a call on every member.
+     * Makes the request on every member.
      *
-     * @param token as {@link UserConfig#own} has it
+     * @param token as returned by {@link UserConfig#own}
      */
     public Map<String, Reading<ApiCall.Status>> call(Principal token, Secret secret, ApiCall call, int port)
             throws InterruptedException {
@@ -250,7 +251,7 @@ public final class TokenOperator implements AutoCloseable {
                 return ApiCall.status(answer.output())
                         .<Reading<ApiCall.Status>>map(Reading::known)
                         .orElseGet(() -> Reading.unknown(
-                                "the API gave no answer%s",
+                                "the API did not respond%s",
                                 answer.output().isBlank()
                                         ? ""
                                         : ": "
@@ -283,10 +284,10 @@ public final class TokenOperator implements AutoCloseable {
         record(
                 "token.comment",
                 fresh.executor(),
-                List.of(new Entry.CommandChange(command, "change its comment", "", List.of())));
+                List.of(new Entry.CommandChange(command, "update the token's comment", "", List.of())));
         try {
             run(fresh.executor(), command);
-            finished(Entry.State.APPLIED, "changed the comment of " + token.id());
+            finished(Entry.State.APPLIED, "updated the comment of " + token.id());
         } catch (NodeException e) {
             finished(Entry.State.UNCONFIRMED, e.why());
             throw new TokenException(true, e.why());

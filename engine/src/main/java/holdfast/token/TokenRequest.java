@@ -18,13 +18,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A token that is to be made.
+ * A token to create.
  *
  * @param token its full id
  * @param expires seconds since 1970, 0 for never
  * @param separated whether it has privilege separation
- * @param note what its comment says
- * @param grants what it is to be given; the subject and line of each are not looked at
+ * @param note the metadata for its comment
+ * @param grants its ACL entries; their subjects and lines are ignored
  */
 public record TokenRequest(
         Principal token, long expires, boolean separated, TokenNote note, List<UserConfig.Grant> grants) {
@@ -33,13 +33,13 @@ public record TokenRequest(
         grants = List.copyOf(grants);
     }
 
-    /** One role at one path, to be given to the token. */
+    /** One role on one path for the token. */
     public static UserConfig.Grant grant(String path, Principal token, String role, boolean propagate) {
         return new UserConfig.Grant(path, token, role, propagate, 0);
     }
 
     /**
-     * Why it cannot be made so; empty where it can.
+     * The reasons why the token cannot be created; empty if it can.
      *
      * @param now seconds since 1970
      */
@@ -48,21 +48,23 @@ public record TokenRequest(
         List<String> why = new ArrayList<>();
         Optional<User> user = config.user(token.owner());
         if (user.isEmpty()) {
-            why.add("there is no user %s: pveum user add %s".formatted(token.owner(), token.owner()));
+            why.add("user %s does not exist; create it first: pveum user add %s"
+                    .formatted(token.owner(), token.owner()));
         } else if (!user.get().isActive(now)) {
-            why.add("the user %s is disabled or expired, and so would be its token".formatted(token.owner()));
+            why.add("user %s is disabled or expired, so the token would not work".formatted(token.owner()));
         }
         if (config.token(token.id()).isPresent()) {
-            why.add("the token %s exists already: holdfast token rotate %s".formatted(token.id(), token.id()));
+            why.add("token %s already exists; to replace it, run: holdfast token rotate %s"
+                    .formatted(token.id(), token.id()));
         }
         if (expires != 0 && expires <= now) {
-            why.add("it would expire on %s, which is over"
+            why.add("the expiry date %s is in the past"
                     .formatted(Instant.ofEpochSecond(expires).toString().substring(0, 10)));
         }
         for (UserConfig.Grant grant : grants) {
             Optional<Role> role = config.role(grant.role());
             if (role.isEmpty()) {
-                why.add("there is no role %s".formatted(grant.role()));
+                why.add("role %s does not exist".formatted(grant.role()));
             } else if (separated
                     && user.isPresent()
                     && !token.owner().equals(UserConfig.ROOT)
@@ -73,16 +75,17 @@ public record TokenRequest(
                         .privileges()
                         .keySet());
                 if (!lacking.isEmpty() && !grant.role().equals(Privileges.NO_ACCESS)) {
-                    why.add("a token has what both it and its user have, and %s lacks on %s: %s; give it first: %s"
-                            .formatted(
-                                    token.owner(),
-                                    grant.path(),
-                                    some(lacking),
-                                    Pveum.grant(
+                    why.add(
+                            "a token cannot exceed its user's permissions, and %1$s lacks %3$s on %2$s; grant the role to the user first: %4$s"
+                                    .formatted(
+                                            token.owner(),
                                             grant.path(),
-                                            Principal.user(token.owner()),
-                                            grant.role(),
-                                            grant.propagate())));
+                                            some(lacking),
+                                            Pveum.grant(
+                                                    grant.path(),
+                                                    Principal.user(token.owner()),
+                                                    grant.role(),
+                                                    grant.propagate())));
                 }
             }
         }
@@ -108,13 +111,16 @@ public record TokenRequest(
                     .formatted(
                             TokenPolicy.describe(policy.againstFullPrivileges()),
                             note.replaces().isPresent()
-                                    ? "separate the old token first: holdfast fix --checks access.token-privilege-separation"
+                                    ? "enable privilege separation for the old token first: holdfast fix --checks access.token-privilege-separation"
                                     : "use --role and --path instead of --no-privilege-separation"));
         }
         return why;
     }
 
-    /** What the token whose place it takes has is given as it is, whatever of it counts. */
+    /**
+     * Whether the entry is copied from the replaced token. Such entries are accepted even if they are not fully
+     * effective.
+     */
     private boolean isCopied(UserConfig config, UserConfig.Grant grant) {
         return note.replaces().isPresent()
                 && config.grants().stream()

@@ -32,33 +32,33 @@ public final class TokenRevoker {
     }
 
     /**
-     * A token that was revoked.
+     * A revoked token.
      *
-     * @param took from the order to pveum's answer
-     * @param since the nodes' own clocks at that moment, as their logs write it, by node
-     * @param unseen members that could not be looked at, and why
-     * @param left why its ACL entries still stand in the file, where they do; they count for nothing
+     * @param took the duration of the pveum command
+     * @param since each node's time at that moment, in its log format
+     * @param unseen the members that could not be checked, with the reasons
+     * @param left why the token's now ineffective ACL entries remain in the file, if they do
      */
     public record Revoked(
             Token token, Duration took, Map<String, String> since, Map<String, String> unseen, Optional<String> left) {}
 
     /**
-     * Removes a token, and looks on every member whether it is gone. Its ACL entries count for nothing then: Proxmox VE
-     * ignores their lines, and drops them with its next change of {@code user.cfg} (AccessControl.pm,
-     * {@code parse_user_config}), which is made here, lest a token of the same name inherits them. To withdraw them first
-     * would cost a second each that the token lives longer.
+     * Removes a token and verifies on every member that it is gone. Proxmox VE then ignores its ACL entries and drops
+     * them with the next change of {@code user.cfg} (AccessControl.pm, {@code parse_user_config}). This method makes
+     * such a change, so that a new token of the same name cannot inherit them. Removing the entries first would keep
+     * the token valid for another second per entry.
      *
-     * @param purpose what the journal calls it
+     * @param purpose the operation's name in the journal
      */
     public Revoked revoke(Principal token, String purpose) throws TokenException, InterruptedException {
         Fresh fresh = operator.fresh();
         Token before = fresh.files()
                 .config()
                 .token(token.id())
-                .orElseThrow(() -> TokenException.refused("there is no token " + token.id()));
+                .orElseThrow(() -> TokenException.refused("no such token: " + token.id()));
         List<Entry.CommandChange> commands = new ArrayList<>();
         String remove = Pveum.remove(fresh.files().config().own(token));
-        commands.add(new Entry.CommandChange(remove, "revoke the token " + token.id(), "", List.of()));
+        commands.add(new Entry.CommandChange(remove, "revoke token " + token.id(), "", List.of()));
         List<String> withdrawals = fresh.files().config().grants().stream()
                 .filter(grant -> grant.subject().equals(token))
                 .map(grant ->
@@ -66,17 +66,17 @@ public final class TokenRevoker {
                 .toList();
         if (!withdrawals.isEmpty()) {
             commands.add(new Entry.CommandChange(
-                    Pveum.WRITE_ANEW, "write user.cfg anew, without its ACL entries", "", List.of()));
+                    Pveum.WRITE_ANEW, "rewrite user.cfg without the token's ACL entries", "", List.of()));
         }
         operator.record(purpose, fresh.executor(), commands);
         long start = System.nanoTime();
         try {
             TokenOperator.run(fresh.executor(), remove);
         } catch (TokenException | NodeException e) {
-            operator.finished(Entry.State.UNCONFIRMED, "the order was not confirmed");
+            operator.finished(Entry.State.UNCONFIRMED, "the revocation was not confirmed");
             throw new TokenException(
                     true,
-                    "%s; whether %s is gone is not known: holdfast token list"
+                    "%s; check whether %s was removed: holdfast token list"
                             .formatted(
                                     e instanceof TokenException known ? known.why() : ((NodeException) e).why(),
                                     token.id()));
@@ -91,24 +91,30 @@ public final class TokenRevoker {
             }
         });
         if (since.containsValue("")) {
-            operator.finished(Entry.State.UNCONFIRMED, "it is still there");
+            operator.finished(Entry.State.UNCONFIRMED, "the token still exists");
             throw new TokenException(
                     true,
-                    "%s is still there on %s although pveum said that it is gone%s"
+                    "%s still exists on %s, although pveum reported its removal%s"
                             .formatted(
                                     token.id(),
                                     since.entrySet().stream()
                                             .filter(entry -> entry.getValue().isEmpty())
                                             .map(Map.Entry::getKey)
                                             .collect(Collectors.joining(", ")),
-                                    withdrawals.isEmpty() ? "" : "; its rights can be taken: " + withdrawals.get(0)));
+                                    withdrawals.isEmpty()
+                                            ? ""
+                                            : "; to remove its permissions, run: " + withdrawals.get(0)));
         }
         Optional<String> left = withdrawals.isEmpty() ? Optional.empty() : dropEntries(fresh.executor());
         operator.finished(Entry.State.APPLIED, "revoked " + token.id());
         return new Revoked(before, took, since, unseen, left);
     }
 
-    /** @return why it could not be done; the token is gone all the same */
+    /**
+     * Makes Proxmox VE drop the token's entries.
+     *
+     * @return the reason if that failed; the token is revoked regardless
+     */
     private Optional<String> dropEntries(Member executor) {
         try {
             TokenOperator.run(executor, Pveum.WRITE_ANEW);
@@ -120,7 +126,7 @@ public final class TokenRevoker {
         }
     }
 
-    /** The node's clock when the token is gone there; an empty text while it is not. */
+    /** Returns the node's time if the token is gone on that node, or an empty string if it still exists. */
     private Reading<String> look(Member member, Principal token) {
         try {
             Source source = member.session()

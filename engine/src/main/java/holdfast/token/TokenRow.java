@@ -15,19 +15,19 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What is known of one API token.
+ * The details of one API token.
  *
  * @param token its record
- * @param owner who answers for it: the policy's access list says so, or its comment
- * @param purpose what it is for, likewise
- * @param scope what it is given: its own ACL entries; without privilege separation its user's
- * @param secretSince the day since which its secret is the same
- * @param lastUse the last day that the access log names it on; unknown where the log cannot be read
- * @param addresses where it was used from
- * @param hasSecret whether {@code token.cfg} has a secret for it: without one nobody can use it
+ * @param owner the responsible person or team, from the access list or the token's comment
+ * @param purpose what it is used for, from the same sources
+ * @param scope its own ACL entries, or its user's if it has no privilege separation
+ * @param secretSince the date of its current secret
+ * @param lastUse its last day in the access log; unknown if the log cannot be read
+ * @param addresses its source addresses
+ * @param hasSecret whether {@code token.cfg} has its secret, without which it cannot be used
  * @param active whether its user is enabled and not expired
- * @param expired whether it is expired itself
- * @param inUse whether the access list says that something depends on it
+ * @param expired whether the token itself has expired
+ * @param inUse whether the access list marks it as in use
  */
 public record TokenRow(
         Token token,
@@ -48,10 +48,10 @@ public record TokenRow(
     }
 
     /**
-     * All tokens of a cluster, by id.
+     * Lists all tokens of a cluster, ordered by id.
      *
-     * @param log the members' access logs together, or why there is none
-     * @param list the access list of the policy
+     * @param log the members' merged access logs, or why they are unavailable
+     * @param list the policy's access list
      * @param now seconds since 1970
      */
     public static List<TokenRow> of(ClusterAccess access, Reading<AccessLog> log, Optional<AccessList> list, long now) {

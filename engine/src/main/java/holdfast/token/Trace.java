@@ -18,25 +18,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a user or token did lately on one node: calls of the API ({@code /var/log/pveproxy/access.log}) and tasks
+ * The recent activity of a user or token on one node: API requests ({@code /var/log/pveproxy/access.log}) and tasks
  * ({@code /var/log/pve/tasks/index}; pve-manager, pve-common Tools.pm {@code upid_decode}).
  *
- * @param calls oldest first, the last ones where there were more than are kept
+ * @param calls oldest first; only the latest if the limit was exceeded
  * @param tasks oldest first
- * @param cut whether there were more
+ * @param cut whether the limit was reached
  */
 public record Trace(List<Call> calls, List<Task> tasks, boolean cut) {
 
     /**
-     * @param request method and path, as the client sent them; three dots stand for what was behind a question mark
-     * @param status of the answer
+     * An API request.
+     *
+     * @param request the method and path, with the query string replaced by three dots
+     * @param status the response's status code
      */
     public record Call(Instant at, String address, String request, int status) {}
 
     /**
+     * A task.
+     *
      * @param type such as {@code qmstart}
-     * @param subject what it was about, such as a guest's number; may be empty
-     * @param status {@code OK}, an error's text, or {@code running}
+     * @param subject its target, such as a guest ID; may be empty
+     * @param status {@code OK}, an error message, or {@code running}
      */
     public record Task(Instant at, String node, String type, String subject, String status) {}
 
@@ -55,7 +59,11 @@ public record Trace(List<Call> calls, List<Task> tasks, boolean cut) {
         tasks = List.copyOf(tasks);
     }
 
-    /** @param who a token, or a user with all its tokens */
+    /**
+     * Collects the activity.
+     *
+     * @param who a token, or a user including all of its tokens
+     */
     public static Probe<Trace> probe(Principal who) {
         return Probe.any(
                 "token.trace",
@@ -71,7 +79,7 @@ public record Trace(List<Call> calls, List<Task> tasks, boolean cut) {
         boolean ended = false;
         for (String line : text.split("\n", -1)) {
             if (line.equals("bad")) {
-                return Reading.unknown("a part of /var/log/pveproxy/access.log could not be read");
+                return Reading.unknown("part of /var/log/pveproxy/access.log could not be read");
             }
             ended |= line.equals("end");
             Matcher call = CALL.matcher(line);
@@ -94,13 +102,13 @@ public record Trace(List<Call> calls, List<Task> tasks, boolean cut) {
                                     : task.group(5).strip()));
                 }
             } catch (DateTimeException e) {
-                // A line with a time that is none tells nothing.
+                // Skip a line with an invalid timestamp.
             }
         }
         calls.sort(Comparator.comparing(Call::at));
         tasks.sort(Comparator.comparing(Task::at));
         return ended
                 ? Reading.known(new Trace(calls, tasks, calls.size() >= KEPT || tasks.size() >= KEPT))
-                : Reading.unknown("the logs were cut off");
+                : Reading.unknown("the log output is incomplete");
     }
 }

@@ -1,4 +1,4 @@
-/** The life of API tokens: listed, made, rotated, revoked, traced, diagnosed. */
+/** The API token lifecycle: listing, creating, rotating, revoking, tracing and diagnosing. */
 @NullMarked
 package holdfast.token;
 

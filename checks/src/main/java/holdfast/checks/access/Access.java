@@ -173,7 +173,7 @@ final class Access {
         }
         return switch (ClusterAccess.of(parts)) {
             case Reading.Unknown<ClusterAccess>(var why) -> Verdict.unknown("%s", why);
-            case Reading.Known<ClusterAccess>(var cluster) -> new Access(cluster, known).asked(question);
+            case Reading.Known<ClusterAccess>(var cluster) -> new Access(cluster, known).withCaveats(question);
         };
     }
 
@@ -187,7 +187,7 @@ final class Access {
         return names;
     }
 
-    private Verdict asked(Function<Access, Verdict> question) {
+    private Verdict withCaveats(Function<Access, Verdict> question) {
         List<String> remarks = remarks();
         String also = remarks.isEmpty() ? "" : "; " + String.join("; ", remarks);
         return switch (question.apply(this)) {
@@ -492,13 +492,13 @@ final class Access {
     // ------------------------------------------------------------------ messages
 
     /**
-     * Somebody or something that a finding is about.
+     * An object that a finding is about.
      *
      * @param fault what identifies it across runs
-     * @param name as the sentence names it
-     * @param evidence what was read of it, with its line in user.cfg
-     * @param advice commands that mend it
-     * @param severity where it differs from the check's own
+     * @param name its name in the message
+     * @param evidence its data, with the line in user.cfg
+     * @param advice commands that fix it
+     * @param severity set if it differs from the check's severity
      */
     record Violation(Fault fault, String name, String evidence, List<String> advice, Optional<Severity> severity) {
         Violation {

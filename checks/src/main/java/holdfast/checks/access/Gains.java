@@ -17,9 +17,11 @@ import java.util.stream.Stream;
 final class Gains {
 
     /**
-     * @param of whose rights they are
+     * Privileges that the subject would gain.
+     *
+     * @param of the principal that has them
      * @param example one of them
-     * @param total whether they lead to all rights
+     * @param total whether they lead to all privileges
      */
     record Gain(Principal of, Permission example, boolean total) {
         String what() {

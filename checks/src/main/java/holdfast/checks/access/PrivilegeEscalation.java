@@ -41,14 +41,14 @@ final class PrivilegeEscalation {
     private static final String REALMS = "/access/realm";
 
     /**
-     * One way up.
+     * One escalation method.
      *
      * @param target what is gained, for fingerprints
-     * @param privilege what opens it
-     * @param path where it is held
-     * @param held the roles that give it there
-     * @param means what it is good for
-     * @param total whether it leads to every right, and not only to those on a path
+     * @param privilege the privilege that enables it
+     * @param path where that privilege is held
+     * @param held the roles that grant it there
+     * @param means a description of the method
+     * @param total whether it leads to all privileges, not only those on one path
      */
     record Way(Fault target, String privilege, String path, List<Held> held, String means, boolean total) {
         Way {

@@ -49,7 +49,8 @@ public final class RealmSecondFactor implements AccessCheck {
             return notApplicable("the policy requires no realm to enforce TFA (access.enforced_realms)");
         }
         if (realms.isEmpty()) {
-            return notApplicable("the cluster has no realm %s, or it uses OpenID", String.join(" or ", wanted));
+            return notApplicable(
+                    "the realms in access.enforced_realms do not exist or use OpenID: %s", String.join(", ", wanted));
         }
         List<Realm> open = realms.stream()
                 .filter(realm -> realm.requiredFactor().isEmpty())

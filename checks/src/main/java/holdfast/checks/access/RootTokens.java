@@ -24,7 +24,7 @@ import java.util.List;
         tags = {"tokens", "accounts"},
         references = {
             "Proxmox VE Administration Guide, User Management, API Tokens",
-            "pve-access-control src/PVE/RPCEnvironment.pm: a token without privilege separation has the rights of its user",
+            "pve-access-control src/PVE/RPCEnvironment.pm: a token without privilege separation has its user's permissions",
             "HomeSecExplorer Proxmox Hardening Guide 2.1.5"
         })
 public final class RootTokens implements AccessCheck {

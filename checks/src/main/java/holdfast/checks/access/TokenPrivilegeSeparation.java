@@ -61,7 +61,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                 access.liveTokens().stream().filter(token -> !token.separated()).toList();
         if (tokens.isEmpty()) {
             return pass(
-                    "%s, none without privilege separation",
+                    "all unexpired API tokens have privilege separation (%s)",
                     count(access.liveTokens().size(), "token", "tokens"));
         }
         return mending(access, policy, tokens)

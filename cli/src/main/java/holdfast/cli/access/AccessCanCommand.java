@@ -15,22 +15,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Whether a user or token may do one thing at one path, and why. */
+/** Checks whether a user or token has a privilege on a path, and explains why. */
 @Command(
         name = "can",
         description = {
-            "May this user or token do this here?",
-            "Computed from user.cfg as Proxmox VE computes it, with the entries that it follows from."
+            "Check whether a user or token has a privilege on a path.",
+            "Computes the permission from user.cfg as Proxmox VE does, and shows the relevant ACL entries."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:allowed, by all clusters that were asked",
+            "0:allowed on all selected clusters",
             "1:denied",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
-            "3:cannot tell"
+            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "3:unknown"
         },
         footer = {
             "",
@@ -40,13 +40,13 @@ import picocli.CommandLine.Parameters;
         })
 public final class AccessCanCommand implements Callable<Integer> {
 
-    @Parameters(index = "0", paramLabel = "SUBJECT", description = "a user (alice@pve) or a token (ci@pve!deploy)")
+    @Parameters(index = "0", paramLabel = "SUBJECT", description = "User (alice@pve) or token (ci@pve!deploy)")
     private String subject = "";
 
     @Parameters(
             index = "1",
             paramLabel = "PRIVILEGE",
-            description = "such as VM.PowerMgmt",
+            description = "Privilege, such as VM.PowerMgmt",
             converter = PrivilegeName.class,
             completionCandidates = PrivilegeName.class)
     private String privilege = "";
@@ -54,7 +54,7 @@ public final class AccessCanCommand implements Callable<Integer> {
     @Parameters(
             index = "2",
             paramLabel = "PATH",
-            description = "such as /vms/100, /storage/local or /",
+            description = "ACL path, such as /vms/100, /storage/local or /",
             converter = AclPath.class)
     private String path = "";
 
@@ -83,9 +83,9 @@ public final class AccessCanCommand implements Callable<Integer> {
         } else {
             new AccessView(screen).answers(run, answers);
         }
-        // Whoever reads the answer elsewhere must not take an empty file for a yes.
+        // A script that reads the output must not mistake an empty file for success.
         if (screen.out().checkError()) {
-            screen.err().println("holdfast: the answer could not be written");
+            screen.err().println("holdfast: failed to write the output");
             return 3;
         }
         return switch (decision) {
@@ -98,11 +98,11 @@ public final class AccessCanCommand implements Callable<Integer> {
     private Principal subject() {
         Principal parsed = Principal.parse(subject)
                 .orElseThrow(() ->
-                        new UsageError("'%s' is neither a user such as alice@pve nor a token such as ci@pve!deploy"
+                        new UsageError("'%s' is not a valid user (such as alice@pve) or token (such as ci@pve!deploy)"
                                 .formatted(subject)));
         if (parsed.kind() == Principal.Kind.GROUP) {
             throw new UsageError(
-                    "%s is a group: a group does nothing itself, ask for one of its members, or see 'holdfast access matrix --subject %s'"
+                    "%s is a group; specify one of its members, or run 'holdfast access matrix --subject %s'"
                             .formatted(subject, subject));
         }
         return parsed;

@@ -4,10 +4,10 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import picocli.CommandLine.Command;
 
-/** Who may do what, and where. */
+/** The parent of the {@code access} subcommands. */
 @Command(
         name = "access",
-        description = "Who may do what in a cluster: users, groups, tokens, roles and ACLs. Changes nothing.",
+        description = "Inspect a cluster's users, groups, tokens, roles and ACLs (read-only).",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         subcommands = {
@@ -30,6 +30,6 @@ public final class AccessCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new UsageError("access needs a word more: matrix, can, export, diff or failures");
+        throw new UsageError("access requires a subcommand: matrix, can, export, diff or failures");
     }
 }

@@ -19,27 +19,27 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The clusters against the lists of who should have access. */
+/** Compares clusters with their access lists. */
 @Command(
         name = "diff",
         description = {
-            "What a cluster has more, less or otherwise than the policy's access list.",
-            "Users, groups and their members, tokens, roles, ACL entries."
+            "Compare each cluster with the policy's access list.",
+            "Shows extra, missing and changed users, groups, memberships, tokens, roles and ACL entries."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:equal",
-            "1:something differs",
-            "2:a mistake in the command line, inventory or policy, or a cluster without a list",
-            "3:cannot tell"
+            "0:no differences",
+            "1:differences found",
+            "2:usage error in the command line, inventory or policy, or a cluster has no access list",
+            "3:unknown"
         },
         footer = {
             "",
             "Examples:",
-            "  holdfast access export -i fleet.yml -o access.yml    # the list, as things are now",
+            "  holdfast access export -i fleet.yml -o access.yml    # save the current state",
             "  holdfast access diff -i fleet.yml --policy access.yml",
             "  holdfast access diff -i fleet.yml --policy policy.yml --policy access.yml --format csv"
         })
@@ -52,12 +52,12 @@ final class AccessDiffCommand implements Callable<Integer> {
     }
 
     private static final String MAKE_ONE =
-            "'holdfast access export -i INVENTORY -o access.yml' writes one, '--policy access.yml' uses it";
+            "create one with 'holdfast access export -i INVENTORY -o access.yml' and pass it with '--policy access.yml'";
 
     @Option(
             names = "--format",
             paramLabel = "console|json|csv",
-            description = "what is written (default: as FILE's name ends, or console)",
+            description = "Output format (default: from the extension of FILE, or console)",
             converter = Formats.class,
             completionCandidates = Formats.class)
     private String format = "";
@@ -81,7 +81,7 @@ final class AccessDiffCommand implements Callable<Integer> {
         Optional<OutputFile> file = result.file();
         List<Host> hosts = options.hosts();
         if (hosts.stream().allMatch(host -> host.policy().access().lists().isEmpty())) {
-            throw new UsageError("the policy has no list of who should have access: " + MAKE_ONE);
+            throw new UsageError("the policy has no access list; " + MAKE_ONE);
         }
         AccessRun run = options.ask(hosts);
         List<AccessRun.Compared> found = run.diff();
@@ -98,7 +98,7 @@ final class AccessDiffCommand implements Callable<Integer> {
                 found.stream().filter(AccessRun.Compared::unlisted).toList();
         if (!unlisted.isEmpty()) {
             screen.err()
-                    .println("holdfast: the policy has no list for %s: %s"
+                    .println("holdfast: the policy has no access list for %s; %s"
                             .formatted(
                                     unlisted.stream()
                                             .map(one -> Clean.line(one.cluster().name(), 100))

@@ -26,27 +26,27 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The present state as a policy's list of who should have access. */
+/** Exports the current state as an access list. */
 @Command(
         name = "export",
         description = {
-            "Writes who has access now as a policy file.",
-            "Users, groups, tokens, roles and ACL entries of each cluster. No secret, password or second factor is in it."
+            "Export the current users and permissions as a policy file.",
+            "Includes the users, groups, tokens, roles and ACL entries of each cluster, but no secrets, passwords or second factors."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:written",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
-            "3:a cluster could not be read, and is not in it"
+            "0:exported",
+            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "3:a cluster could not be read and was omitted"
         },
         footer = {
             "",
             "Examples:",
             "  holdfast access export -i fleet.yml -o access.yml",
-            "  holdfast access diff -i fleet.yml --policy access.yml    # nothing differs until somebody changes it",
+            "  holdfast access diff -i fleet.yml --policy access.yml    # shows changes since the export",
             "  holdfast access export -i fleet.yml -l prod --format json | jq '.access.lists[0].tokens'"
         })
 final class AccessExportCommand implements Callable<Integer> {
@@ -60,7 +60,7 @@ final class AccessExportCommand implements Callable<Integer> {
     @Option(
             names = "--format",
             paramLabel = "yaml|json",
-            description = "what is written (default: as FILE's name ends, or yaml)",
+            description = "Output format (default: from the extension of FILE, or yaml)",
             converter = Formats.class,
             completionCandidates = Formats.class)
     private String format = "";
@@ -82,7 +82,8 @@ final class AccessExportCommand implements Callable<Integer> {
         Terminal screen = options.screen.on(terminal);
         boolean json = result.format(format, new Formats()).equals("json");
         if (!json && result.ending().filter("json"::equals).isPresent()) {
-            throw new UsageError("--output: a policy file whose name ends in .json is read as JSON: call it .yml");
+            throw new UsageError(
+                    "--output: a policy file ending in .json is read as JSON; use the extension .yml for YAML");
         }
         Optional<OutputFile> file = result.file();
         List<Host> hosts = options.hosts();
@@ -97,7 +98,7 @@ final class AccessExportCommand implements Callable<Integer> {
                 case Reading.Unknown<AccessList>(var why) -> {
                     whole = false;
                     screen.err()
-                            .println("holdfast: %s is not in it: %s"
+                            .println("holdfast: %s was omitted from the export: %s"
                                     .formatted(Clean.line(one.cluster().name(), 100), Clean.line(why, 1000)));
                 }
             }
@@ -115,23 +116,28 @@ final class AccessExportCommand implements Callable<Integer> {
         return result.put(screen, file, text) && whole ? 0 : 3;
     }
 
-    /** What is written is read first as the policy that it will be: what would not come back as it is, is not written. */
+    /**
+     * Parses the output as a policy before it is written. Returns the reason if it would not be read back unchanged.
+     */
     private static Optional<String> wrong(String text, boolean json, List<AccessList> lists) {
         Problems problems = new Problems();
-        Optional<Value> value = json ? Json.read("the list", text, problems) : Yaml.read("the list", text, problems);
+        Optional<Value> value =
+                json ? Json.read("the access list", text, problems) : Yaml.read("the access list", text, problems);
         List<AccessList> read = value.map(
                         policy -> Policies.of(policy, problems).base().access().lists())
                 .orElseGet(List::of);
         if (text.length() > Yaml.MAX_LENGTH) {
             return Optional.of(
-                    "a policy file may have %d characters, and this one has %d: export one cluster at a time, with -l"
+                    "a policy file is limited to %d characters, but the export has %d; export one cluster at a time with -l"
                             .formatted(Yaml.MAX_LENGTH, text.length()));
         }
         if (!problems.isEmpty()) {
-            return Optional.of("it cannot stand in a policy: " + problems.list().get(0));
+            return Optional.of(
+                    "the export is not a valid policy: " + problems.list().get(0));
         }
         return read.equals(lists)
                 ? Optional.empty()
-                : Optional.of("this is a bug, please report it: the list would not be read as it was written");
+                : Optional.of(
+                        "the exported access list could not be read back unchanged; this is a bug, please report it");
     }
 }

@@ -32,21 +32,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which logins failed, from where, and for whom. */
+/** Lists failed logins by source address and user. */
 @Command(
         name = "failures",
         description = {
-            "Which logins failed on these nodes, from where, and for whom?",
-            "Counted in each node's journal: over SSH, in the web interface and API, and with API tokens."
+            "List failed logins by source address and user.",
+            "Counts the SSH, web interface, API and API token failures in each node's journal."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:it is told for all nodes",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
-            "3:a node could not tell"
+            "0:all nodes were read",
+            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "3:a node could not be read"
         },
         footer = {
             "",
@@ -65,7 +65,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "24h",
             converter = Time.class,
-            description = "how far back, such as 2h or 7d (default: ${DEFAULT-VALUE})")
+            description = "Period to cover, such as 2h or 7d (default: ${DEFAULT-VALUE})")
     private Duration since = Duration.ofHours(24);
 
     @Mixin
@@ -86,7 +86,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
     private final Environment environment;
     private final Terminal terminal;
 
-    /** A failure with the node that tells it. */
+    /** A failure and the node that logged it. */
     private record Row(String node, Failure failure) {}
 
     AccessFailuresCommand(Environment environment) {
@@ -112,7 +112,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
             show(screen, nodes, hours);
         }
         if (screen.out().checkError()) {
-            screen.err().println("holdfast: the answer could not be written");
+            screen.err().println("holdfast: failed to write the output");
             return 3;
         }
         return nodes.stream().allMatch(node -> node.logins() instanceof Reading.Known<FailedLogins>) ? 0 : 3;
@@ -127,8 +127,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
                 case Reading.Unknown<FailedLogins>(var why) ->
                     screen.out()
                             .println("%s %s: %s"
-                                    .formatted(
-                                            screen.paint("cannot tell", Terminal.DOUBT), name, Clean.line(why, 300)));
+                                    .formatted(screen.paint("unknown", Terminal.DOUBT), name, Clean.line(why, 300)));
                 case Reading.Known<FailedLogins>(var logins) -> {
                     logins.failures().forEach(failure -> rows.add(new Row(name, failure)));
                     left += logins.left();
@@ -138,7 +137,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
                                         .formatted(
                                                 screen.paint("password accepted", Terminal.DOUBT),
                                                 name,
-                                                known(breach.user(), "somebody"),
+                                                known(breach.user(), "unknown user"),
                                                 breach.address(),
                                                 moment(breach.time()),
                                                 breach.failures()));
@@ -155,19 +154,19 @@ public final class AccessFailuresCommand implements Callable<Integer> {
         }
         if (rows.isEmpty()) {
             screen.out()
-                    .println("no login failed on %s within %d h: SSH, web interface and API, tokens"
+                    .println("no failed SSH, web interface, API or token logins on %s in the last %d h"
                             .formatted(answered == 1 ? "this node" : answered + " nodes", hours));
             return;
         }
         String shape = "%6s  %-24s %-20s %-22s %-14s %s";
-        screen.out().println(shape.formatted("failed", "from", "for", "by", "on", "first and last"));
+        screen.out().println(shape.formatted("failed", "source", "user", "method", "node", "first and last"));
         rows.stream()
                 .limit(ROWS)
                 .forEach(row -> screen.out()
                         .println(shape.formatted(
                                 row.failure().count(),
                                 known(row.failure().address(), "?"),
-                                known(row.failure().user(), "(no such user)"),
+                                known(row.failure().user(), "(unknown user)"),
                                 row.failure().door().words,
                                 row.node(),
                                 "%s  %s"
@@ -176,7 +175,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
                                                 moment(row.failure().last())))));
         int more = rows.size() - ROWS + left;
         if (more > 0) {
-            screen.out().println("and %d more with fewer failures each".formatted(more));
+            screen.out().println("and %d more with fewer failures".formatted(more));
         }
     }
 

@@ -21,30 +21,30 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Who may do what where, as a table. */
+/** Shows the permission matrix. */
 @Command(
         name = "matrix",
         description = {
-            "Who may do what, and where.",
-            "Every role that a user or token has at a path, and the entry it comes from. Groups are shown through their members."
+            "Show which users and tokens have which roles on which paths.",
+            "Lists each role with the ACL entry that grants it. Group permissions are shown for each member."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:shown",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
-            "3:a cluster or a part of the rows could not be shown"
+            "0:success",
+            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "3:a cluster could not be read, or the output is incomplete"
         },
         footer = {
             "",
-            "Without --path or --effective the paths are those of the ACL entries; what an entry gives counts below its path, too, unless the row says otherwise.",
+            "Without --path or --effective, the paths of the ACL entries are shown. A role also applies below its path unless the row is marked as not propagated.",
             "",
             "Examples:",
             "  holdfast access matrix -i fleet.yml -l prod",
-            "  holdfast access matrix -i fleet.yml --path /vms/100    # who may touch guest 100?",
-            "  holdfast access matrix -i fleet.yml --privilege Permissions.Modify    # who may give rights away?",
+            "  holdfast access matrix -i fleet.yml --path /vms/100    # who can access guest 100?",
+            "  holdfast access matrix -i fleet.yml --privilege Permissions.Modify    # who can grant permissions?",
             "  holdfast access matrix -i fleet.yml --effective -o access.html"
         })
 final class AccessMatrixCommand implements Callable<Integer> {
@@ -58,32 +58,33 @@ final class AccessMatrixCommand implements Callable<Integer> {
     @Option(
             names = "--subject",
             paramLabel = "SUBJECT",
-            description = "only this user or token, a glob such as '*@ldap', or @group for its members (repeatable)")
+            description =
+                    "Show only this user or token, a glob such as '*@ldap', or the members of @group (repeatable)")
     private List<String> subjects = new ArrayList<>();
 
     @Option(
             names = "--path",
             paramLabel = "PATH",
-            description = "what everybody may at this path, wherever the right comes from (repeatable)",
+            description = "Show the effective permissions on this path, including inherited ones (repeatable)",
             converter = AclPath.class)
     private List<String> paths = new ArrayList<>();
 
     @Option(
             names = "--privilege",
             paramLabel = "PRIVILEGE",
-            description = "only roles that give this privilege",
+            description = "Show only roles that include this privilege",
             converter = PrivilegeName.class,
             completionCandidates = PrivilegeName.class)
     @Nullable
     private String privilege;
 
-    @Option(names = "--effective", description = "what everybody may with every guest and storage")
+    @Option(names = "--effective", description = "Show the effective permissions on every guest and storage")
     private boolean effective;
 
     @Option(
             names = "--format",
             paramLabel = "console|json|csv|html",
-            description = "what is written (default: as FILE's name ends, or console)",
+            description = "Output format (default: from the extension of FILE, or console)",
             converter = Formats.class,
             completionCandidates = Formats.class)
     private String format = "";
@@ -126,12 +127,11 @@ final class AccessMatrixCommand implements Callable<Integer> {
 
     private AccessRun.Wanted wanted() {
         if (effective && !paths.isEmpty()) {
-            throw new UsageError("--effective is for every guest and storage: leave out --path");
+            throw new UsageError("--effective covers every guest and storage and cannot be combined with --path");
         }
         for (String subject : subjects) {
             if (subject.startsWith("@") ? !Principal.isGroup(subject.substring(1)) : !subject.matches("[^\\s:/]+")) {
-                throw new UsageError(
-                        "--subject takes a user, a token, a glob or a @group, not '%s'".formatted(subject));
+                throw new UsageError("--subject must be a user, token, glob or @group, not '%s'".formatted(subject));
             }
         }
         return new AccessRun.Wanted(

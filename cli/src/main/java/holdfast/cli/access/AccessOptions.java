@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 
-/** Which clusters the verbs of {@code access} ask, and how. */
+/** The options of the {@code access} subcommands for selecting and connecting to clusters. */
 public final class AccessOptions {
 
     @Mixin
@@ -35,13 +35,16 @@ public final class AccessOptions {
         this.environment = environment;
     }
 
-    /** The selected nodes that can be members of clusters, or all mistakes that can be told before anything is contacted. */
+    /**
+     * Returns the selected nodes that can be cluster members. Reports all usage errors that can be detected before
+     * connecting.
+     */
     public List<Host> hosts() {
         ssh.validate();
         return inventory.selectMembers(new Notices(environment, screen.quiet));
     }
 
-    /** Asks all of them. */
+    /** Queries the hosts. */
     AccessRun ask(List<Host> hosts) throws InterruptedException {
         Notices notices = new Notices(environment, screen.quiet);
         return ssh.on(hosts, notices, (sessions, nodes, progress) -> {

@@ -13,10 +13,10 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.function.Function;
 
-/** What the verbs of {@code access} found, for a person. */
+/** Console output of the {@code access} subcommands. */
 public final class AccessView {
 
-    /** Less room than this is none for a sentence. */
+    /** The minimum width of a text column. */
     private static final int MARGIN = 24;
 
     private final Terminal terminal;
@@ -27,7 +27,7 @@ public final class AccessView {
         this.out = terminal.out();
     }
 
-    /** One answer for each cluster: the decision, what it follows from, what is worth knowing. */
+    /** Prints each cluster's decision, with its reasons and notes. */
     void answers(AccessRun run, List<AccessRun.Answered> answers) {
         unplaced(run);
         for (AccessRun.Answered answer : answers) {
@@ -40,7 +40,7 @@ public final class AccessView {
         }
     }
 
-    /** The rows of each cluster, by user and token. */
+    /** Prints each cluster's rows, grouped by user and token. */
     void matrix(AccessRun run, List<AccessRun.Matrix> found) {
         unplaced(run);
         for (AccessRun.Matrix cluster : found) {
@@ -67,21 +67,21 @@ public final class AccessView {
                 wrapped(start + "  ", clean(row.how()));
             }
             if (rows.isEmpty() && cluster.cluster().access() instanceof Reading.Known<ClusterAccess>) {
-                out.println("  nobody");
+                out.println("  no matching permissions");
             }
             notes(cluster.notes());
         }
     }
 
-    /** The differences of each cluster, under the list that it was compared with. */
+    /** Prints each cluster's differences from its access list. */
     void diff(AccessRun run, List<AccessRun.Compared> found) {
         unplaced(run);
         for (AccessRun.Compared cluster : found) {
             head(cluster.cluster());
             if (cluster.unlisted()) {
-                out.println("  the policy has no list for it");
+                out.println("  the policy has no access list for this cluster");
             } else if (cluster.list().isPresent() && cluster.differences().isEmpty()) {
-                out.println("  " + terminal.paint("as the list says", "32"));
+                out.println("  " + terminal.paint("matches the access list", "32"));
             }
             for (AccessDiff.Difference difference : cluster.differences()) {
                 String what = difference.what() == AccessDiff.What.ACL
@@ -113,19 +113,20 @@ public final class AccessView {
         };
     }
 
-    /** What a result in a file or for a machine does not tell the person who waits for it. */
+    /** Prints problems to standard error, for when the result goes to a file or is machine-readable. */
     void troubles(AccessRun run) {
         PrintStream err = terminal.err();
         run.polled()
                 .unplaced()
-                .forEach((node, why) -> err.println("holdfast: %s does not answer, and no cluster that did knows it: %s"
-                        .formatted(clean(node), clean(why))));
+                .forEach((node, why) ->
+                        err.println("holdfast: %s is unreachable and is not a member of any reachable cluster: %s"
+                                .formatted(clean(node), clean(why))));
         for (AccessPoll.OfCluster cluster : run.polled().clusters()) {
             if (cluster.access() instanceof Reading.Unknown<ClusterAccess>(var why)) {
-                err.println("holdfast: %s could not be judged: %s".formatted(name(cluster), clean(why)));
+                err.println("holdfast: %s could not be evaluated: %s".formatted(name(cluster), clean(why)));
             }
             if (!cluster.divergentMembers().isEmpty()) {
-                err.println("holdfast: the members of %s disagree: %s have another user.cfg"
+                err.println("holdfast: the members of %s are inconsistent: user.cfg differs on %s"
                         .formatted(name(cluster), clean(String.join(", ", cluster.divergentMembers()))));
             }
         }
@@ -147,13 +148,13 @@ public final class AccessView {
                         .orElse(0));
     }
 
-    /** The nodes of which nobody knows whether there is a whole cluster behind them. */
+    /** Prints the unreachable nodes that may belong to a cluster that was not seen at all. */
     public void unplaced(AccessRun run) {
         run.polled()
                 .unplaced()
                 .forEach((node, why) -> wrapped(
                         decision(AccessRun.Decision.CANNOT_TELL) + "  ",
-                        clean(node) + " does not answer, and no cluster that did knows it: " + clean(why)));
+                        clean(node) + " is unreachable and is not a member of any reachable cluster: " + clean(why)));
     }
 
     private void notes(List<String> notes) {
@@ -176,7 +177,7 @@ public final class AccessView {
         };
     }
 
-    /** At most as wide as the terminal; words that are wider stay whole. */
+    /** Prints text wrapped to the terminal width. Longer words are not split. */
     public void wrapped(String head, String text) {
         Text.wrap(head, text, terminal.columns()).forEach(out::println);
     }

@@ -5,7 +5,7 @@ import holdfast.access.UserConfig;
 import holdfast.cli.console.UsageError;
 import picocli.CommandLine.ITypeConverter;
 
-/** A path that permissions can be on, as the API would look it up. */
+/** Validates an ACL path and normalizes it as the API does. */
 public final class AclPath implements ITypeConverter<String> {
 
     @Override
@@ -13,7 +13,7 @@ public final class AclPath implements ITypeConverter<String> {
         String normal = UserConfig.path(text).orElse("");
         if (!text.startsWith("/") || !AclPaths.isKnown(normal)) {
             throw new UsageError(
-                    "'%s' is not a path that Proxmox VE has permissions on: they are %s, and what is below these, such as /vms/100 or /storage/local"
+                    "'%s' is not a valid ACL path; use one of %s, or a path below them such as /vms/100 or /storage/local"
                             .formatted(text, String.join(", ", AclPaths.TOP)));
         }
         return normal;

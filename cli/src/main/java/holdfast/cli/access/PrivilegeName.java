@@ -8,7 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import picocli.CommandLine.ITypeConverter;
 
-/** A privilege that some release of Proxmox VE knows. */
+/** Accepts a privilege of any supported Proxmox VE release. */
 public final class PrivilegeName implements ITypeConverter<String>, Iterable<String> {
 
     private static SortedSet<String> known() {
@@ -21,12 +21,12 @@ public final class PrivilegeName implements ITypeConverter<String>, Iterable<Str
     public String convert(String word) {
         SortedSet<String> known = known();
         if (!known.contains(word)) {
-            throw new UsageError("no release of Proxmox VE knows a privilege '%s'%s"
+            throw new UsageError("'%s' is not a known Proxmox VE privilege%s"
                     .formatted(
                             word,
                             Problems.didYouMean(word, known)
                                     .map(near -> "; did you mean %s?".formatted(near))
-                                    .orElse("; they are " + String.join(", ", known))));
+                                    .orElse("; valid privileges: " + String.join(", ", known))));
         }
         return word;
     }

@@ -1,4 +1,4 @@
-/** {@code access}: who may do what. */
+/** The {@code access} command, which inspects users and permissions. */
 @NullMarked
 package holdfast.cli.access;
 

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * Where a new token's secret goes, once: a file that only its owner can read, the standard input of a command such as a
- * vault's client, or the terminal.
+ * Delivers a new token's secret once: to a file that only its owner can read, to the standard input of a command such
+ * as a vault client, or to the terminal.
  */
 final class SecretSink {
 
@@ -33,7 +33,7 @@ final class SecretSink {
     @Option(
             names = "--secret-file",
             paramLabel = "FILE",
-            description = "write the secret to a new file that only you can read")
+            description = "Write the secret to a new file that only you can read")
     @Nullable
     private Path file;
 
@@ -41,31 +41,36 @@ final class SecretSink {
             names = "--secret-command",
             paramLabel = "COMMAND",
             description =
-                    "hand the secret to the standard input of a command, such as 'vault kv put secret/ci value=-'; HOLDFAST_TOKEN is the token's id")
+                    "Pipe the secret to a command, such as 'vault kv put secret/ci value=-'; HOLDFAST_TOKEN is set to the token ID")
     @Nullable
     private String command;
 
-    /** Mistakes that can be told before a secret exists. */
+    /** Reports the usage errors that can be detected before a secret exists. */
     void validate(Terminal screen) {
         if (file != null && command != null) {
-            throw new UsageError("--secret-file and --secret-command: the secret is handed over once, choose one");
+            throw new UsageError(
+                    "--secret-file and --secret-command cannot be combined: the secret is delivered only once");
         }
         if (file != null) {
             Path parent = file.toAbsolutePath().getParent();
             if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-                throw new UsageError("--secret-file: %s exists, and a secret replaces nothing".formatted(file));
+                throw new UsageError("--secret-file: %s already exists and will not be overwritten".formatted(file));
             }
             if (parent == null || !Files.isDirectory(parent) || !Files.isWritable(parent)) {
-                throw new UsageError("--secret-file: %s cannot be written to".formatted(parent));
+                throw new UsageError("--secret-file: %s is not a writable directory".formatted(parent));
             }
         }
         if (file == null && command == null && !screen.outIsTerminal()) {
             throw new UsageError(
-                    "where should the secret go? --secret-file FILE or --secret-command COMMAND; it is shown on a terminal only");
+                    "the secret is printed only to a terminal; use --secret-file FILE or --secret-command COMMAND");
         }
     }
 
-    /** @throws IOException when it did not arrive */
+    /**
+     * Delivers the secret.
+     *
+     * @throws IOException if delivery failed
+     */
     void hand(Terminal screen, Principal token, Secret secret) throws IOException {
         if (file != null) {
             write(file, secret);
@@ -74,16 +79,16 @@ final class SecretSink {
         } else {
             screen.out().println("%s=%s".formatted(token.id(), secret.reveal()));
             if (screen.out().checkError()) {
-                throw new IOException("the terminal is gone");
+                throw new IOException("cannot write to the terminal");
             }
         }
     }
 
-    /** Where it went, for a person. */
+    /** Describes where the secret was delivered. */
     String place() {
         return file != null
-                ? "in " + file + ", which only you can read"
-                : command != null ? "handed to the command" : "shown above, and nowhere else";
+                ? "written to " + file + ", which only you can read"
+                : command != null ? "piped to the command" : "shown above and is not stored anywhere";
     }
 
     private static void write(Path file, Secret secret) throws IOException {
@@ -95,23 +100,23 @@ final class SecretSink {
             out.write((secret.reveal() + "\n").getBytes(StandardCharsets.UTF_8));
             channel.force(true);
         } catch (FileAlreadyExistsException e) {
-            throw new IOException(file + " came into being meanwhile", e);
+            throw new IOException(file + " was created by another process in the meantime", e);
         }
     }
 
     private static void run(String command, Principal token, Secret secret) throws IOException {
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", command);
         builder.environment().put("HOLDFAST_TOKEN", token.id());
-        // What it prints is for a person; standard output is holdfast's own.
+        // Pass on only the command's error output, because standard output is reserved for holdfast.
         builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(ProcessBuilder.Redirect.INHERIT);
         try (Subprocess process = Subprocess.start(builder)) {
             process.write(secret.reveal() + "\n");
             int status = process.waitFor(Duration.ofSeconds(PATIENCE_SECONDS));
             if (status != 0) {
-                throw new IOException("the command ended with %d".formatted(status));
+                throw new IOException("--secret-command exited with status %d".formatted(status));
             }
         } catch (TimeoutException e) {
-            throw new IOException("the command did not end within %d s".formatted(PATIENCE_SECONDS), e);
+            throw new IOException("--secret-command timed out after %d s".formatted(PATIENCE_SECONDS), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

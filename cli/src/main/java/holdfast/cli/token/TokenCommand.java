@@ -4,10 +4,10 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import picocli.CommandLine.Command;
 
-/** The life of API tokens. */
+/** The parent of the {@code token} subcommands. */
 @Command(
         name = "token",
-        description = "API tokens: list, create, verify, rotate, revoke, trace, diagnose; and rehearse a revocation.",
+        description = "List, create, verify, rotate, revoke, trace and diagnose API tokens, or run a revocation drill.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         subcommands = {
@@ -31,6 +31,7 @@ public final class TokenCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new UsageError("token needs a word more: list, create, verify, rotate, revoke, trace, diagnose or drill");
+        throw new UsageError(
+                "token requires a subcommand: list, create, verify, rotate, revoke, trace, diagnose or drill");
     }
 }

@@ -28,22 +28,27 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes a token that is proved before its secret is handed over. */
+/** Creates a token and verifies it before delivering its secret. */
 @Command(
         name = "create",
         description = {
-            "Makes an API token with privilege separation and an expiry.",
-            "Gives it its roles, proves with a real call of the API that it is let in and with another that it is refused what it lacks, and hands its secret over once. If any of that fails the token is removed again."
+            "Create an API token with privilege separation and an expiry date.",
+            "Assigns the roles, verifies with real API requests that the token authenticates and that a request beyond its permissions is denied, and delivers the secret once. If any step fails, the token is removed again."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
-        exitCodeList = {"0:made", "2:a mistake", "3:no node answered", "4:failed and as before", "5:a person must look"
+        exitCodeList = {
+            "0:created",
+            "2:usage error",
+            "3:no node responded",
+            "4:failed; no changes remain",
+            "5:manual intervention required"
         },
         footer = {
             "",
-            "A token has what both it and its user have: the user needs the role as well.",
+            "A token cannot exceed its user's permissions, so the user needs the role too.",
             "",
             "Examples:",
             "  holdfast token create 'ci@pve!deploy' -i fleet.yml -l prod --role PVEVMUser --path /pool/web \\",
@@ -56,41 +61,46 @@ final class TokenCreateCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "USER@REALM!NAME",
-            description = "the new token; its user has to exist",
+            description = "ID of the new token; the user must already exist",
             converter = TokenId.class)
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private Principal token;
 
-    @Option(names = "--role", paramLabel = "ROLE", description = "a role that it is given at --path (repeatable)")
+    @Option(names = "--role", paramLabel = "ROLE", description = "Role to assign on --path (repeatable)")
     private List<String> roles = new ArrayList<>();
 
     @Option(
             names = "--path",
             paramLabel = "PATH",
-            description = "where it is given its roles (repeatable)",
+            description = "ACL path on which to assign the roles (repeatable)",
             converter = AclPath.class)
     private List<String> paths = new ArrayList<>();
 
-    @Option(names = "--no-propagate", description = "the roles do not count below their paths")
+    @Option(names = "--no-propagate", description = "Do not propagate the roles below their paths")
     private boolean here;
 
     @Option(
             names = "--expires",
             paramLabel = "DAYS|DATE|never",
             description =
-                    "90d, a last day such as 2027-01-31, or never (default: the policy's access.token_max_days, at most the cluster's token-policy)")
+                    "Expiry: a lifetime such as 90d, a last day such as 2027-01-31, or never (default: access.token_max_days, limited by the cluster's token-policy)")
     @Nullable
     private String expires;
 
-    @Option(names = "--owner", paramLabel = "TEXT", required = true, description = "who answers for it")
+    @Option(
+            names = "--owner",
+            paramLabel = "TEXT",
+            required = true,
+            description = "Person or team responsible for the token")
     private String owner = "";
 
-    @Option(names = "--purpose", paramLabel = "TEXT", required = true, description = "what it is for")
+    @Option(names = "--purpose", paramLabel = "TEXT", required = true, description = "Purpose of the token")
     private String purpose = "";
 
     @Option(
             names = "--no-privilege-separation",
-            description = "it may do all that its user may (not recommended; takes no --role)")
+            description =
+                    "Give the token all of its user's permissions (not recommended; cannot be combined with --role)")
     private boolean whole;
 
     @Mixin
@@ -100,7 +110,7 @@ final class TokenCreateCommand implements Callable<Integer> {
     private TokenOptions options;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     private final Environment environment;
@@ -115,19 +125,20 @@ final class TokenCreateCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         TokenOptions.expiry(expires, 0, environment.now());
         if (roles.isEmpty() != paths.isEmpty()) {
-            throw new UsageError("--role and --path belong together: what, and where");
+            throw new UsageError("--role and --path must be used together");
         }
         if (whole && !roles.isEmpty()) {
-            throw new UsageError("without privilege separation a token has its user's rights; --role would do nothing");
+            throw new UsageError(
+                    "--role cannot be combined with --no-privilege-separation: the token would inherit its user's permissions");
         }
         for (String role : roles) {
             if (!Principal.isGroup(role)) {
-                throw new UsageError("--role: '%s' is not the name of a role".formatted(role));
+                throw new UsageError("--role: '%s' is not a valid role name".formatted(role));
             }
         }
         for (String text : List.of(owner, purpose)) {
             if (text.isBlank() || text.length() > 200 || !text.equals(Clean.line(text))) {
-                throw new UsageError("--owner and --purpose take a text on one line of at most 200 characters");
+                throw new UsageError("--owner and --purpose must each be a single line of 1 to 200 characters");
             }
         }
         sink.validate(options.access.screen.on(terminal));

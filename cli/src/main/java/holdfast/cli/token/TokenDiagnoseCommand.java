@@ -34,22 +34,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Why a token does not work. */
+/** Diagnoses why a token does not work. */
 @Command(
         name = "diagnose",
         description = {
-            "Why does this token not work?",
-            "Asks in the order in which an expert does, with a verdict for each step, its evidence and what to do next: API, services, the token itself, authentication, authorization, path, privilege separation, clock, certificate. Changes nothing."
+            "Diagnose why a token does not work.",
+            "Checks the API, services, token, authentication, authorization, path, privilege separation, clock and certificate, in that order. Shows the result, evidence and next action for each step. Changes nothing."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:nothing is wrong",
-            "1:something is wrong",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
-            "3:a step could not be told"
+            "0:no problem found",
+            "1:a problem was found",
+            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "3:the result of a step is unknown"
         },
         footer = {
             "",
@@ -60,20 +60,28 @@ import picocli.CommandLine.Parameters;
         })
 final class TokenDiagnoseCommand implements Callable<Integer> {
 
-    @Parameters(index = "0", paramLabel = "USER@REALM!NAME", description = "the token", converter = TokenId.class)
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @Parameters(
+            index = "0",
+            paramLabel = "USER@REALM!NAME",
+            description = "Token to diagnose",
+            converter = TokenId.class)
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private Principal token;
 
     @Option(
             names = "--privilege",
             paramLabel = "PRIVILEGE",
-            description = "what it should be able to do, such as VM.PowerMgmt",
+            description = "Privilege that the token should have, such as VM.PowerMgmt",
             converter = PrivilegeName.class,
             completionCandidates = PrivilegeName.class)
     @Nullable
     private String privilege;
 
-    @Option(names = "--path", paramLabel = "PATH", description = "where, such as /vms/100", converter = AclPath.class)
+    @Option(
+            names = "--path",
+            paramLabel = "PATH",
+            description = "ACL path to check, such as /vms/100",
+            converter = AclPath.class)
     @Nullable
     private String path;
 
@@ -81,7 +89,7 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
             names = "--secret-from",
             paramLabel = "FILE",
             description =
-                    "also make a real call, with the secret in this file (- for standard input); it is not kept anywhere")
+                    "Also make a real request with the secret in this file (- for standard input); the secret is not stored")
     @Nullable
     private String secretFrom;
 
@@ -102,13 +110,13 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (privilege != null && path == null) {
-            throw new UsageError("--privilege needs --path: where should it be able to do that?");
+            throw new UsageError("--privilege requires --path");
         }
         Diagnosis.Question question =
                 new Diagnosis.Question(token, Optional.ofNullable(privilege), Optional.ofNullable(path));
         Optional<Secret> secret = Optional.ofNullable(secretFrom).map(TokenDiagnoseCommand::secret);
         return options.run(terminal, way -> {
-            // The port is the policy's, which is the same for all members in all but odd inventories.
+            // The port comes from the policy, which is normally the same for all members.
             int port = way.hosts().get(0).policy().pveproxy().port();
             List<Probe<?>> probes = Diagnosis.probes(question, port);
             AccessPoll.OfCluster cluster = way.one(way.ask(probes));
@@ -146,21 +154,21 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
         }
     }
 
-    /** The secret in a file, or on standard input. */
+    /** Reads the secret from a file or standard input. */
     static Secret secret(String from) {
-        // No more of either than an id and a secret can be: a path may lead to a device.
+        // Limit the read to what an id and a secret need, because the path may be a device.
         try (InputStream in = from.equals("-") ? InputStream.nullInputStream() : Files.newInputStream(Path.of(from))) {
             byte[] bytes = (from.equals("-") ? System.in : in).readNBytes(4096);
             String text = new String(bytes, java.nio.charset.StandardCharsets.UTF_8).strip();
-            // Files often hold the whole id=secret.
+            // Files often contain the complete id=secret.
             String secret = text.substring(text.lastIndexOf('=') + 1);
             if (!ApiCall.isSecret(secret)) {
                 throw new UsageError(
-                        "--secret-from: %s does not hold a token's secret, which is a UUID".formatted(from));
+                        "--secret-from: %s does not contain a valid token secret (a UUID)".formatted(from));
             }
             return Secret.of(secret.toCharArray());
         } catch (IOException e) {
-            throw new UsageError("--secret-from: %s cannot be read: %s".formatted(from, e.getMessage()));
+            throw new UsageError("--secret-from: cannot read %s: %s".formatted(from, e.getMessage()));
         }
     }
 }

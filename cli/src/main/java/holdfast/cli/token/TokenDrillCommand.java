@@ -31,27 +31,27 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Rehearses a revocation. */
+/** Runs a revocation drill. */
 @Command(
         name = "drill",
         description = {
-            "Rehearses a revocation, and tells how long it takes.",
-            "Makes a throw-away token without any right that expires in ten minutes, sees it let in everywhere, revokes it, and asks until every member refuses it."
+            "Run a revocation drill and measure how long it takes.",
+            "Creates a temporary token that has no permissions and expires in ten minutes, verifies that every member accepts it, revokes it, and polls until every member rejects it."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:refused everywhere",
-            "2:a mistake",
-            "3:a member could not be asked",
+            "0:rejected by every member",
+            "2:usage error",
+            "3:a member could not be queried",
             "4:nothing was changed",
-            "5:a person must look"
+            "5:manual intervention required"
         },
         footer = {
             "",
-            "Proxmox VE answers a refused call after three seconds, on purpose; that is part of the times.",
+            "Proxmox VE deliberately delays the response to a rejected request by three seconds. The measured times include this delay.",
             "",
             "Examples:",
             "  holdfast token drill -i fleet.yml -l prod",
@@ -64,14 +64,15 @@ final class TokenDrillCommand implements Callable<Integer> {
     @Option(
             names = "--of",
             paramLabel = "USER@REALM",
-            description = "whose throw-away token it is (default: ${DEFAULT-VALUE}, without any of its rights)")
+            description =
+                    "User that owns the temporary token, which inherits no permissions (default: ${DEFAULT-VALUE})")
     private String user = "root@pam";
 
     @Mixin
     private TokenOptions options;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     private final Environment environment;
@@ -85,7 +86,7 @@ final class TokenDrillCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (!Principal.isUser(user)) {
-            throw new UsageError("--of takes a user such as root@pam, not '%s'".formatted(user));
+            throw new UsageError("--of must be a user such as root@pam, not '%s'".formatted(user));
         }
         return options.run(terminal, way -> {
             AccessPoll.OfCluster cluster = way.one(way.ask(List.of()));
@@ -99,7 +100,7 @@ final class TokenDrillCommand implements Callable<Integer> {
                         true,
                         new TokenNote(
                                 Optional.of("holdfast"),
-                                Optional.of("a drill, it may be removed"),
+                                Optional.of("revocation drill, safe to remove"),
                                 Optional.of(LocalDate.ofInstant(now, ZoneOffset.UTC)),
                                 Optional.empty(),
                                 Optional.empty()),
@@ -108,7 +109,7 @@ final class TokenDrillCommand implements Callable<Integer> {
                 TokenCreator.Made made =
                         new TokenCreator(operator).make(config -> request, port, (subject, secret) -> kept.set(secret));
                 TokenView view = new TokenView(way.screen());
-                view.say("made %s: %s".formatted(token.id(), String.join("; ", made.verified())));
+                view.say("created %s: %s".formatted(token.id(), String.join("; ", made.verified())));
                 long start = System.nanoTime();
                 TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(token, "token.drill");
                 Map<String, Duration> refused = refused(operator, token, made.secret(), port, start);
@@ -118,7 +119,7 @@ final class TokenDrillCommand implements Callable<Integer> {
         });
     }
 
-    /** How long after the order each member refused it first. */
+    /** Measures how long after the revocation each member first rejects the token. */
     private static Map<String, Duration> refused(
             TokenOperator operator, Principal token, Secret secret, int port, long start) throws InterruptedException {
         Map<String, Duration> refused = new LinkedHashMap<>();

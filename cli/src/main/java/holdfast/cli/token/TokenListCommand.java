@@ -17,26 +17,26 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Every API token, with what is known of it. */
+/** Lists all API tokens with their details. */
 @Command(
         name = "list",
         description = {
-            "Lists every API token.",
-            "Who answers for it and what for, what it is given, when it expires, how old its secret is, when and from where it was last used."
+            "List all API tokens.",
+            "Shows each token's owner, purpose, permissions, expiry date, secret age, last use and source addresses."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:listed",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
-            "3:a cluster or node could not be asked"
+            "0:success",
+            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "3:a cluster or node could not be queried"
         },
         footer = {
             "",
             "Owner, purpose and age come from the policy's access list, or from the token's comment:",
-            "owner=ops purpose=\"nightly backups\" created=2026-10-01 rotated=2026-11-01. The last use comes from the access log, of which Proxmox VE keeps about a week.",
+            "owner=ops purpose=\"nightly backups\" created=2026-10-01 rotated=2026-11-01. The last use comes from the access log, which Proxmox VE retains for about a week.",
             "",
             "Examples:",
             "  holdfast token list -i fleet.yml",

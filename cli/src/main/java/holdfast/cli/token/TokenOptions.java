@@ -44,12 +44,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Which clusters the verbs of {@code token} ask and change, and how. */
+/** The options of the {@code token} subcommands for selecting and connecting to clusters. */
 final class TokenOptions {
 
     private static final Pattern DAYS = Pattern.compile("([1-9]\\d{0,3})d?");
 
-    /** pveum waits ten seconds for a lock, and there may be an entry for each role. */
+    /** pveum waits up to ten seconds for a lock, and there may be one entry per role. */
     private static final Duration TAKING_BACK = Duration.ofSeconds(60);
 
     @Mixin
@@ -64,12 +64,12 @@ final class TokenOptions {
         this.environment = environment;
     }
 
-    /** What is done while the ways to the nodes are open. */
+    /** Work that runs while the connections are open. */
     interface Work<T> {
         T done(ClusterContext way) throws InterruptedException;
     }
 
-    /** The open ways. */
+    /** The open connections and their context. */
     record ClusterContext(
             Terminal screen,
             Notices notices,
@@ -79,31 +79,32 @@ final class TokenOptions {
             List<Assignment> nodes,
             TokenOptions options) {
 
-        /** Asks every selected node. */
+        /** Queries every selected node. */
         AccessPoll.Result ask(List<Probe<?>> more) throws InterruptedException {
             AccessPoll.Result polled =
                     new AccessPoll(sessions, options.access.forks.visits(), progress, more).ask(nodes);
-            // What follows is printed, or a question: the live line would paint over it.
+            // Output or a prompt follows, which the progress line would overwrite.
             progress.close();
-            polled.unplaced().forEach((node, why) -> notices.accept("%s could not be asked: %s".formatted(node, why)));
+            polled.unplaced()
+                    .forEach((node, why) -> notices.accept("%s could not be queried: %s".formatted(node, why)));
             for (AccessPoll.OfCluster cluster : polled.clusters()) {
                 if (cluster.access() instanceof Reading.Unknown<ClusterAccess>) {
                     continue;
                 }
                 cluster.silent()
-                        .forEach((node, why) -> notices.accept("%s could not be asked: %s".formatted(node, why)));
+                        .forEach((node, why) -> notices.accept("%s could not be queried: %s".formatted(node, why)));
             }
             return polled;
         }
 
         /**
-         * The one cluster that something is done to.
+         * Returns the single cluster to operate on.
          *
-         * @throws UsageError when the inventory selects several, or none answered
+         * @throws UsageError if the inventory selects several clusters
          */
         AccessPoll.OfCluster one(AccessPoll.Result polled) {
             if (polled.clusters().size() > 1) {
-                throw new UsageError("the inventory has %d clusters (%s): choose one with -l; nothing was changed"
+                throw new UsageError("the inventory has %d clusters (%s); select one with -l; nothing was changed"
                         .formatted(
                                 polled.clusters().size(),
                                 polled.clusters().stream()
@@ -111,7 +112,7 @@ final class TokenOptions {
                                         .collect(Collectors.joining(", "))));
             }
             if (polled.clusters().isEmpty()) {
-                throw new Unanswered("no node answered: "
+                throw new Unanswered("no node responded: "
                         + polled.unplaced().entrySet().stream()
                                 .map(entry -> entry.getKey() + ": " + entry.getValue())
                                 .collect(Collectors.joining("; ")));
@@ -119,7 +120,7 @@ final class TokenOptions {
             return polled.clusters().get(0);
         }
 
-        /** What a cluster says of access. */
+        /** The cluster's access files. */
         ClusterAccess known(AccessPoll.OfCluster cluster) {
             return switch (cluster.access()) {
                 case Reading.Known<ClusterAccess>(var known) -> known;
@@ -128,7 +129,7 @@ final class TokenOptions {
         }
     }
 
-    /** Nobody could tell: exit code 3. */
+    /** The cluster could not be queried: exit code 3. */
     static final class Unanswered extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -137,7 +138,7 @@ final class TokenOptions {
         }
     }
 
-    /** Opens the ways, does the work, and turns what went wrong into words and an exit code. */
+    /** Opens the connections, runs the work, and turns failures into messages and exit codes. */
     int run(Terminal terminal, Work<Integer> work) throws InterruptedException {
         Terminal screen = access.screen.on(terminal);
         List<Host> hosts = access.hosts();
@@ -154,24 +155,24 @@ final class TokenOptions {
             return 3;
         }
         if (screen.out().checkError()) {
-            screen.err().println("holdfast: the answer could not be written");
+            screen.err().println("holdfast: failed to write the output");
             return 3;
         }
         return code;
     }
 
-    /** What is done to one cluster through an operator. */
+    /** An operation on one cluster. */
     interface Operation {
         int done(TokenOperator operator, AccessPoll.OfCluster cluster, ClusterAccess access)
                 throws TokenException, InterruptedException;
     }
 
     /**
-     * Begins a journal, logs in to the cluster's members, and does something there.
+     * Starts a journal, logs in to the cluster's members, and runs the operation.
      *
-     * @param command what the journal calls it, such as {@code token revoke}
+     * @param command its name in the journal, such as {@code token revoke}
      */
-    @SuppressWarnings("try") // what is done on Ctrl-C is only there to be closed
+    @SuppressWarnings("try") // the Ctrl-C handler exists only to be closed
     int operate(ClusterContext way, CommandSpec spec, String command, AccessPoll.OfCluster cluster, Operation operation)
             throws InterruptedException {
         ClusterAccess access = way.known(cluster);
@@ -216,7 +217,9 @@ final class TokenOptions {
         return code;
     }
 
-    /** That it was done, with the end of its journal: so the history knows when that is missing or cut short. */
+    /**
+     * Records the operation and the end of its journal, so that the history can detect a missing or truncated journal.
+     */
     private void keep(ClusterContext way, String id, String command, Instant started) {
         try (Archive archive = Archive.open(store, false, way.notices())) {
             archive.keepOperation(
@@ -240,21 +243,24 @@ final class TokenOptions {
         }
     }
 
-    /** Ctrl-C: a token that is half made is removed again before the process ends. */
+    /** On Ctrl-C, a partially created token is removed before the process exits. */
     private static OnInterrupt interrupted(ClusterContext way, Thread worker) {
         return new OnInterrupt(
                 () -> {
                     worker.interrupt();
-                    way.notices().progress().interrupt("holdfast: interrupted; taking back what is half done");
+                    way.notices().progress().interrupt("holdfast: interrupted; rolling back the incomplete operation");
                 },
                 TAKING_BACK,
-                () -> way.notices().progress().interrupt("holdfast: gave up waiting: look with 'holdfast token list'"));
+                () -> way.notices()
+                        .progress()
+                        .interrupt(
+                                "holdfast: stopped waiting for the rollback; check the result with 'holdfast token list'"));
     }
 
     /**
-     * When a token expires: {@code 90d}, {@code 2027-01-31} (its last day, UTC) or {@code never}.
+     * Parses an expiry: {@code 90d}, {@code 2027-01-31} (the last valid day, in UTC) or {@code never}.
      *
-     * @param text empty for the policy's limit
+     * @param text null for the policy's limit
      * @param limit in days
      * @return seconds since 1970, 0 for never
      */
@@ -276,11 +282,11 @@ final class TokenOptions {
                     .minusSeconds(1)
                     .toEpochSecond();
             if (end <= now.getEpochSecond()) {
-                throw new UsageError("--expires: %s is over, and so would be the token".formatted(text));
+                throw new UsageError("--expires: %s is in the past".formatted(text));
             }
             return end;
         } catch (DateTimeParseException e) {
-            throw new UsageError("--expires takes a number of days (90d), a last day (2027-01-31) or never, not '%s'"
+            throw new UsageError("--expires must be a number of days (90d), a last day (2027-01-31) or never, not '%s'"
                     .formatted(text));
         }
     }
@@ -293,20 +299,20 @@ final class TokenOptions {
             return expiry(text, limit, now);
         }
         notices.accept(
-                "the default lifetime of %d days is shortened to max-lifetime=%d of token-policy in datacenter.cfg"
+                "the default lifetime of %d days was shortened to max-lifetime=%d from token-policy in datacenter.cfg"
                         .formatted(limit, policy.maxLifetime()));
         return now.plus(allowed).getEpochSecond();
     }
 
-    /** Asks for a yes where somebody can be asked. */
+    /** Prompts for confirmation, unless {@code --yes} was given. */
     static boolean confirmed(Terminal screen, boolean yes, String question) {
         if (yes) {
             return true;
         }
         try {
-            return screen.line(question + " Only 'yes' is taken for a yes: ").equals("yes");
+            return screen.line(question + " Type 'yes' to continue: ").equals("yes");
         } catch (UsageError e) {
-            throw new UsageError(e.getMessage() + "; --yes goes on without");
+            throw new UsageError(e.getMessage() + "; use --yes to skip the confirmation");
         }
     }
 }

@@ -30,28 +30,28 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Revokes a token at once, then watches who goes on trying. */
+/** Revokes a token immediately, then watches for clients that still use it. */
 @Command(
         name = "revoke",
         description = {
-            "Revokes a token at once: its record and its secret, and so its rights.",
-            "Looks on every member whether it is gone, and then watches the access log for calls that are refused, and where they come from."
+            "Revoke a token immediately by deleting its record and secret.",
+            "Verifies the removal on every member, then watches the access log for rejected requests and shows their source addresses."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:gone on every member",
-            "1:gone, and somebody goes on trying",
-            "2:a mistake",
-            "3:a member could not be looked at",
+            "0:revoked on every member",
+            "1:revoked, but a client is still trying to use it",
+            "2:usage error",
+            "3:a member could not be checked",
             "4:nothing was changed",
-            "5:a person must look"
+            "5:manual intervention required"
         },
         footer = {
             "",
-            "A refused call leaves no name in the log, only its address: an address from which the token was used before is marked. A revoked token cannot be brought back; a new one has another secret. Proxmox VE drops the lines of its ACL entries with the next change of user.cfg; until then they count for nothing.",
+            "The log records only the address of a rejected request, so addresses that previously used the token are marked. A revocation cannot be undone; a new token has a different secret. The token's ACL entries no longer have any effect, and Proxmox VE drops them with the next change to user.cfg.",
             "",
             "Examples:",
             "  holdfast token revoke 'ci@pve!deploy' -i fleet.yml -l prod",
@@ -59,31 +59,28 @@ import picocli.CommandLine.Spec;
         })
 final class TokenRevokeCommand implements Callable<Integer> {
 
-    @Parameters(
-            index = "0",
-            paramLabel = "USER@REALM!NAME",
-            description = "the token that has to go",
-            converter = TokenId.class)
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @Parameters(index = "0", paramLabel = "USER@REALM!NAME", description = "Token to revoke", converter = TokenId.class)
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private Principal token;
 
     @Option(
             names = "--watch",
             paramLabel = "TIME",
-            description = "how long to watch the access log afterwards: 30s, 10m; 0 for not at all (default: 15s)",
+            description =
+                    "Time to watch the access log afterwards, such as 30s or 10m; 0 disables watching (default: 15s)",
             converter = Time.OfWaiting.class)
     private Duration watch = Duration.ofSeconds(15);
 
     @Option(
             names = {"-y", "--yes"},
-            description = "do not ask")
+            description = "Do not prompt for confirmation")
     private boolean yes;
 
     @Mixin
     private TokenOptions options;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     private final Environment environment;
@@ -118,7 +115,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
                             .formatted(
                                     token.id(),
                                     cluster.name(),
-                                    row.inUse() ? ", which the policy marks as in use" : ""))) {
+                                    row.inUse() ? " (the policy marks it as in use)" : ""))) {
                 way.screen().out().println("nothing was changed");
                 return 1;
             }
@@ -132,7 +129,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
         });
     }
 
-    /** Whether an address that had used the token was refused since. */
+    /** Whether a request was rejected from an address that had used the token. */
     private boolean watched(
             TokenOperator operator,
             TokenView view,
@@ -149,7 +146,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
         do {
             Thread.sleep(environment.limits().tokenInterval().toMillis());
             attempts = AttemptsFrom.read(operator, revoked.since());
-            // Each address is told once while it is watched; the counts come at the end.
+            // Each address is reported once while watching; the counts follow at the end.
             for (String address : addresses(attempts)) {
                 if (told.add(address)) {
                     view.attempt(address, known.contains(address));

@@ -35,28 +35,28 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Rotates a token by overlap. */
+/** Rotates a token with an overlap. */
 @Command(
         name = "rotate",
         description = {
-            "Rotates a token by overlap, in two runs of the same command.",
-            "The first makes a second token with the same rights and hands its secret over once; both work. The next revokes the old one, when the access log tells that the new one is used and the old one no more, or with --finish."
+            "Rotate a token without downtime, by running this command twice.",
+            "The first run creates a second token with the same permissions and delivers its secret once; both tokens then work. The second run revokes the old token if the access log shows that only the new one is in use, or if --finish is given."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:the new one is made, or the old one revoked",
-            "1:not yet: the new one is not in use",
-            "2:a mistake",
-            "3:no node answered",
-            "4:failed and as before",
-            "5:a person must look"
+            "0:the new token was created, or the old one was revoked",
+            "1:not finished: clients have not switched to the new token yet",
+            "2:usage error",
+            "3:no node responded",
+            "4:failed; no changes remain",
+            "5:manual intervention required"
         },
         footer = {
             "",
-            "The new one's name gets a number: deploy, deploy-r2, deploy-r3.",
+            "The new token's name gets a number: deploy, deploy-r2, deploy-r3.",
             "",
             "Examples:",
             "  holdfast token rotate 'ci@pve!deploy' -i fleet.yml -l prod --secret-file deploy.secret",
@@ -65,22 +65,18 @@ import picocli.CommandLine.Spec;
         })
 final class TokenRotateCommand implements Callable<Integer> {
 
-    @Parameters(
-            index = "0",
-            paramLabel = "USER@REALM!NAME",
-            description = "the token whose secret is to change",
-            converter = TokenId.class)
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @Parameters(index = "0", paramLabel = "USER@REALM!NAME", description = "Token to rotate", converter = TokenId.class)
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private Principal token;
 
-    @Option(names = "--finish", description = "revoke the old one now, whatever the access log says")
+    @Option(names = "--finish", description = "Revoke the old token now, regardless of the access log")
     private boolean finish;
 
     @Option(
             names = "--expires",
             paramLabel = "DAYS|DATE|never",
             description =
-                    "of the new one: 90d, 2027-01-31 or never (default: as long as the old one, at most access.token_max_days and the cluster's token-policy)")
+                    "Expiry of the new token: 90d, 2027-01-31 or never (default: the old token's lifetime, limited by access.token_max_days and the cluster's token-policy)")
     @Nullable
     private String expires;
 
@@ -91,7 +87,7 @@ final class TokenRotateCommand implements Callable<Integer> {
     private TokenOptions options;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
     private final Environment environment;
@@ -118,7 +114,7 @@ final class TokenRotateCommand implements Callable<Integer> {
             if (successor.isPresent()) {
                 unusable(access, successor.get()).ifPresent(why -> {
                     throw new UsageError(
-                            "%s was to take the place of %s, and %s: holdfast token revoke %s, then rotate again; nothing was changed"
+                            "%s was created to replace %s, but %s; run holdfast token revoke %s, then rotate again; nothing was changed"
                                     .formatted(
                                             successor.get().id(),
                                             old.id(),
@@ -132,14 +128,14 @@ final class TokenRotateCommand implements Callable<Integer> {
                     .flatMap(name -> access.files().config().token(old.user() + "!" + name));
             if (predecessor.isPresent()) {
                 throw new UsageError(
-                        "%s is about to take the place of %s: finish that first, with holdfast token rotate '%s'; nothing was changed"
+                        "%s is still replacing %s; finish that rotation first with holdfast token rotate '%s'; nothing was changed"
                                 .formatted(
                                         old.id(),
                                         predecessor.get().id(),
                                         predecessor.get().id()));
             }
             if (finish) {
-                throw new UsageError("the rotation of %s was not begun: leave out --finish; nothing was changed"
+                throw new UsageError("no rotation of %s is in progress; omit --finish to start one; nothing was changed"
                         .formatted(token.id()));
             }
             sink.validate(way.screen());
@@ -147,14 +143,14 @@ final class TokenRotateCommand implements Callable<Integer> {
         });
     }
 
-    /** Why a token lets nobody in: the old one is then all that its users have. */
+    /** Returns why a token cannot authenticate. Its clients then still depend on the old token. */
     private Optional<String> unusable(ClusterAccess access, Token token) {
         if (token.isExpired(environment.now().getEpochSecond())) {
-            return Optional.of("it is expired");
+            return Optional.of("has expired");
         }
         return access.files().secrets() instanceof Reading.Known<SortedSet<String>>(var secrets)
                         && !secrets.contains(token.id())
-                ? Optional.of("it has no secret")
+                ? Optional.of("has no secret")
                 : Optional.empty();
     }
 
@@ -169,7 +165,8 @@ final class TokenRotateCommand implements Callable<Integer> {
                     .make(
                             config -> {
                                 Token current = config.token(old.id())
-                                        .orElseThrow(() -> TokenException.refused("%s is gone".formatted(old.id())));
+                                        .orElseThrow(() ->
+                                                TokenException.refused("%s no longer exists".formatted(old.id())));
                                 Principal next = Rotation.successor(config, current);
                                 made[0] = new TokenRequest(
                                         next,
@@ -198,13 +195,13 @@ final class TokenRotateCommand implements Callable<Integer> {
                             (subject, secret) -> sink.hand(way.screen(), subject, secret));
             TokenView view = new TokenView(way.screen());
             view.made(result, java.util.Objects.requireNonNull(made[0]), sink.place(), operator.unreached());
-            view.next("%s works as before. When its users have the new secret, the same command again revokes it"
+            view.next("%s still works. Once its clients use the new secret, repeat this command to revoke it"
                     .formatted(old.id()));
             return 0;
         });
     }
 
-    /** As long as the old one was meant to live where that is known, and never longer than the policy allows. */
+    /** The old token's intended lifetime if known, at most the policy's limit. */
     private static int lifetime(Token old, int limit) {
         if (old.expires() == 0) {
             return limit;
@@ -230,15 +227,16 @@ final class TokenRotateCommand implements Callable<Integer> {
             case Reading.Known<List<TokenCalls>>(var logs) ->
                 Rotation.readiness(TokenCalls.together(logs), old, successor, cluster.ownAddresses());
             case Reading.Unknown<List<TokenCalls>>(var why) ->
-                new Rotation.Readiness(false, "whether %s is used is not known: %s".formatted(successor.id(), why));
+                new Rotation.Readiness(
+                        false, "cannot determine whether %s is in use: %s".formatted(successor.id(), why));
         };
         view.say(readiness.because());
         if (!readiness.ready() && !finish) {
-            view.next("not yet: the same command again later, or with --finish to revoke %s all the same"
-                    .formatted(old.id()));
-            // The run that made it may have been cut off before anybody had the secret.
-            view.next("if the secret of %s never arrived, do not finish: holdfast token revoke %s, then rotate again"
-                    .formatted(successor.id(), Shell.quote(successor.id())));
+            view.next("repeat this command later, or add --finish to revoke %s anyway".formatted(old.id()));
+            // The run that created it may have been interrupted before the secret was delivered.
+            view.next(
+                    "if you never received the secret of %s, do not finish; run holdfast token revoke %s, then rotate again"
+                            .formatted(successor.id(), Shell.quote(successor.id())));
             return 1;
         }
         return options.operate(way, spec, "token rotate", cluster, (operator, of, access) -> {
@@ -249,9 +247,9 @@ final class TokenRotateCommand implements Callable<Integer> {
                         Principal.token(successor.id()),
                         Rotation.finished(successor.note()).comment());
             } catch (TokenException e) {
-                // The old token is gone, which is what counts; a stale word in a comment harms nobody.
+                // The old token is revoked, which is what matters. A stale marker in a comment is harmless.
                 way.notices()
-                        .accept("the comment of %s still says replaces=%s: %s"
+                        .accept("the comment of %s still contains replaces=%s: %s"
                                 .formatted(successor.id(), old.name(), e.why()));
             }
             return view.unselected(cluster) && revoked.unseen().isEmpty() ? 0 : 3;

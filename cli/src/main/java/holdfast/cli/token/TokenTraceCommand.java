@@ -17,25 +17,25 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What a token did lately. */
+/** Shows a token's recent activity. */
 @Command(
         name = "trace",
         description = {
-            "What a token, or a user with its tokens, did lately, on all nodes.",
-            "Calls of the API and tasks, from which addresses, and what was refused. For the one who contains an incident."
+            "Show the recent activity of a token, or of a user and its tokens, on all nodes.",
+            "Lists API requests and tasks, source addresses and denied requests, for incident response."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:shown",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
+            "0:success",
+            "2:usage error in the command line, inventory or policy; no node was contacted",
             "3:the log of a node could not be read"
         },
         footer = {
             "",
-            "The logs stay where they are; the last 2,000 lines of each node that name it are read. Proxmox VE keeps about a week of the access log. Calls with a wrong secret leave no name there.",
+            "Only the last 2,000 matching log lines are read from each node. Proxmox VE retains the access log for about a week. Requests with a wrong secret are logged without a name and cannot be traced.",
             "",
             "Examples:",
             "  holdfast token trace 'ci@pve!deploy' -i fleet.yml -l prod",
@@ -43,13 +43,16 @@ import picocli.CommandLine.Parameters;
         })
 final class TokenTraceCommand implements Callable<Integer> {
 
-    @Parameters(index = "0", paramLabel = "TOKEN|USER", description = "such as 'ci@pve!deploy' or alice@pve")
+    @Parameters(
+            index = "0",
+            paramLabel = "TOKEN|USER",
+            description = "Token or user, such as 'ci@pve!deploy' or alice@pve")
     private String id = "";
 
     @Option(
             names = "--last",
             paramLabel = "N",
-            description = "show the last N calls and tasks (default: ${DEFAULT-VALUE})")
+            description = "Show the last N requests and tasks (default: ${DEFAULT-VALUE})")
     private int last = 30;
 
     @Mixin
@@ -68,10 +71,11 @@ final class TokenTraceCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Principal who = Principal.parse(id)
                 .filter(subject -> subject.kind() != Principal.Kind.GROUP)
-                .orElseThrow(() -> new UsageError(
-                        "'%s' is neither a token such as 'ci@pve!deploy' nor a user such as alice@pve".formatted(id)));
+                .orElseThrow(() ->
+                        new UsageError("'%s' is not a valid token (such as 'ci@pve!deploy') or user (such as alice@pve)"
+                                .formatted(id)));
         if (last < 1 || last > 100_000) {
-            throw new UsageError("--last takes 1 to 100000, not " + last);
+            throw new UsageError("--last must be between 1 and 100000, not " + last);
         }
         Probe<Trace> probe = Trace.probe(who);
         return options.run(terminal, way -> {

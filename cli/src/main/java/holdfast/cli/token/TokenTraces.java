@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What all nodes' logs say of one token, as one story.
+ * One token's activity in the logs of all nodes, as a single timeline.
  *
- * @param rows calls and tasks, oldest first
- * @param unread the nodes whose logs could not be read, and why
- * @param cut whether a node had more than is kept
+ * @param rows requests and tasks, oldest first
+ * @param unread the nodes whose logs could not be read, with the reasons
+ * @param cut whether any node reached the line limit
  */
 record TokenTraces(List<TokenReport.Traced> rows, Map<String, String> unread, boolean cut) {
 
@@ -27,7 +27,7 @@ record TokenTraces(List<TokenReport.Traced> rows, Map<String, String> unread, bo
         boolean cut = false;
         for (AccessPoll.OfCluster cluster : polled.clusters()) {
             if (cluster.silent().isEmpty()) {
-                cluster.unasked().forEach(node -> unread.put(node, "it is not among the selected nodes"));
+                cluster.unasked().forEach(node -> unread.put(node, "the node was not selected"));
             }
             for (Map.Entry<String, Reading<Source>> member : cluster.sources().entrySet()) {
                 switch (member.getValue().then(probe::read)) {

@@ -23,22 +23,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Whether a secret is right, by real calls. */
+/** Verifies a secret with real API requests. */
 @Command(
         name = "verify",
         description = {
-            "Is this secret right?",
-            "Makes a real call of the API on every member that has to be let in, and one that has to be refused for a right that the token lacks. Changes nothing."
+            "Verify a token's secret.",
+            "Makes two real API requests on every member: one that must succeed, and one that must be denied because the token lacks the privilege. Changes nothing."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:let in, and refused what it lacks",
-            "1:not let in, or let in where it lacks the right",
-            "2:a mistake in the command line, inventory or policy; nothing was contacted",
-            "3:a member gave no answer"
+            "0:authenticated, and denied where expected",
+            "1:not authenticated, or allowed without the required privilege",
+            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "3:a member did not respond"
         },
         footer = {
             "",
@@ -48,15 +48,15 @@ import picocli.CommandLine.Parameters;
         })
 final class TokenVerifyCommand implements Callable<Integer> {
 
-    @Parameters(index = "0", paramLabel = "USER@REALM!NAME", description = "the token", converter = TokenId.class)
-    @SuppressWarnings("NullAway.Init") // picocli fills it in
+    @Parameters(index = "0", paramLabel = "USER@REALM!NAME", description = "Token to verify", converter = TokenId.class)
+    @SuppressWarnings("NullAway.Init") // set by picocli
     private Principal token;
 
     @Option(
             names = "--secret-from",
             paramLabel = "FILE",
             required = true,
-            description = "the file that holds its secret (- for standard input); it is not kept anywhere")
+            description = "File that contains the secret (- for standard input); the secret is not stored")
     private String secretFrom = "";
 
     @Mixin
@@ -87,7 +87,7 @@ final class TokenVerifyCommand implements Callable<Integer> {
             try (TokenOperator operator = TokenOperator.open(
                     way.sessions(), cluster.name(), cluster.assignments(), way.progress(), entry -> {})) {
                 int code = told(way, ApiCall.VERSION, 200, operator.call(own, secret, ApiCall.VERSION, port));
-                // Who is not let in need not be asked what he may not.
+                // Authorization can be tested only if authentication succeeded.
                 if (code == 0 && forbidden.isPresent()) {
                     code = told(way, forbidden.get(), 403, operator.call(own, secret, forbidden.get(), port));
                 }
@@ -106,14 +106,14 @@ final class TokenVerifyCommand implements Callable<Integer> {
         for (Map.Entry<String, Reading<ApiCall.Status>> answer : answers.entrySet()) {
             switch (answer.getValue()) {
                 case Reading.Unknown<ApiCall.Status>(var why) -> {
-                    view.say("%s: no answer to %s: %s".formatted(answer.getKey(), call.path(), why));
+                    view.say("%s: no response to the request for %s: %s".formatted(answer.getKey(), call.path(), why));
                     code = code == 1 ? 1 : 3;
                 }
                 case Reading.Known<ApiCall.Status>(var status) -> {
                     if (status.code() == expected) {
                         right.add(answer.getKey());
                     } else {
-                        view.say("%s answered %s to %s, and %d would be right"
+                        view.say("%s returned %s for %s; expected status %d"
                                 .formatted(answer.getKey(), status, call.why(), expected));
                         code = 1;
                     }
@@ -121,7 +121,7 @@ final class TokenVerifyCommand implements Callable<Integer> {
             }
         }
         if (!right.isEmpty()) {
-            view.say("%d for %s: %s".formatted(expected, call.why(), String.join(", ", right)));
+            view.say("status %d for %s: %s".formatted(expected, call.why(), String.join(", ", right)));
         }
         return code;
     }

@@ -28,7 +28,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What the verbs of {@code token} found and did, for a person. */
+/** Console output of the {@code token} subcommands. */
 final class TokenView {
 
     private final Terminal terminal;
@@ -39,7 +39,7 @@ final class TokenView {
         this.lines = new AccessView(terminal);
     }
 
-    /** Every token in three lines: what it is, whose and how it stands, what it is given. */
+    /** Prints every token with its owner, status and permissions. */
     void list(AccessPoll.Result polled, Map<AccessPoll.OfCluster, List<TokenRow>> rows, Instant now) {
         lines.unplaced(new holdfast.poll.AccessRun(now, 0, polled));
         boolean first = true;
@@ -62,21 +62,22 @@ final class TokenView {
         }
     }
 
-    /** One token. */
+    /** Prints one token. */
     void row(TokenRow row, Instant now) {
         terminal.out().println(terminal.paint(AccessView.clean(row.token().id()), "1"));
         List<String> facts = new ArrayList<>();
-        facts.add(row.owner().map(owner -> "owner " + owner).orElse("nobody answers for it"));
-        row.purpose().ifPresent(purpose -> facts.add("for " + purpose));
+        facts.add(row.owner().map(owner -> "owner: " + owner).orElse("no owner"));
+        row.purpose().ifPresent(purpose -> facts.add("purpose: " + purpose));
         facts.add(expiry(row, now));
         if (!row.token().separated()) {
-            facts.add("no privilege separation: all that " + row.token().user() + " may");
+            facts.add(
+                    "no privilege separation (all permissions of " + row.token().user() + ")");
         }
         if (!row.active()) {
-            facts.add("its user is disabled or expired");
+            facts.add("user disabled or expired");
         }
         if (row.hasSecret() instanceof Reading.Known<Boolean>(var has) && !has) {
-            facts.add("without a secret: nobody can use it");
+            facts.add("no secret, so it cannot be used");
         }
         if (row.inUse()) {
             facts.add("marked as in use");
@@ -88,7 +89,7 @@ final class TokenView {
                 AccessView.clean("secret %s; %s"
                         .formatted(
                                 row.secretSince()
-                                        .map(day -> "since %s (%d days)"
+                                        .map(day -> "from %s (%d days old)"
                                                 .formatted(day, ChronoUnit.DAYS.between(day, today)))
                                         .orElse("of unknown age"),
                                 use(row))));
@@ -96,13 +97,13 @@ final class TokenView {
             lines.wrapped(
                     "  ",
                     row.scope().isEmpty()
-                            ? "no ACL entry: it may do nothing"
+                            ? "no ACL entries, so no permissions"
                             : AccessView.clean(row.scope().stream()
                                     .map(grant -> "%s on %s%s"
                                             .formatted(
                                                     grant.role(),
                                                     grant.path(),
-                                                    grant.propagate() ? "" : " (not below)"))
+                                                    grant.propagate() ? "" : " (not propagated)"))
                                     .collect(Collectors.joining(", "))));
         }
     }
@@ -119,10 +120,10 @@ final class TokenView {
 
     private static String use(TokenRow row) {
         return switch (row.lastUse()) {
-            case Reading.Unknown<Optional<LocalDate>>(var why) -> "last use not known: " + why;
+            case Reading.Unknown<Optional<LocalDate>>(var why) -> "last use unknown: " + why;
             case Reading.Known<Optional<LocalDate>>(var last) ->
                 last.map(day -> "last used on %s from %s".formatted(day, some(row.addresses())))
-                        .orElse("not in the access log");
+                        .orElse("no use in the access log");
         };
     }
 
@@ -130,79 +131,80 @@ final class TokenView {
         return Plural.list(items, 4);
     }
 
-    /** A line of its own. */
+    /** Prints a line. */
     void say(String text) {
         lines.wrapped("", AccessView.clean(text));
     }
 
-    /** What comes next. */
+    /** Prints the next step. */
     void next(String text) {
         lines.wrapped("next: ", AccessView.clean(text));
     }
 
-    /** A token that was made, and what was looked at. */
+    /** Prints a new token and its verification results. */
     void made(TokenCreator.Made made, TokenRequest request, String place, Map<String, String> unreached) {
-        say("made %s, %s, its secret %s"
+        say("created %s (%s); the secret was %s"
                 .formatted(
                         made.token().id(),
                         request.expires() == 0
-                                ? "which never expires"
+                                ? "never expires"
                                 : "expires " + Instant.ofEpochSecond(request.expires()),
                         place));
         if (request.separated() && request.grants().isEmpty()) {
-            lines.wrapped("  ", "it has no ACL entry, so it may do nothing yet");
+            lines.wrapped("  ", "the token has no ACL entries, so it has no permissions yet");
         }
         for (UserConfig.Grant grant : request.separated() ? request.grants() : List.<UserConfig.Grant>of()) {
             lines.wrapped("  ", AccessView.clean(grant.words()));
         }
         if (request.expires() == 0) {
-            lines.wrapped("  ! ", "access.token-expiry will fail: it never expires");
+            lines.wrapped("  ! ", "access.token-expiry will fail: the token never expires");
         }
         if (!request.separated()) {
-            lines.wrapped("  ! ", "access.token-privilege-separation will fail: it may do all that its user may");
+            lines.wrapped(
+                    "  ! ", "access.token-privilege-separation will fail: the token has all of its user's permissions");
         }
         made.verified().forEach(line -> lines.wrapped("  verified: ", AccessView.clean(line)));
         unreached.forEach((node, why) ->
                 lines.wrapped("  ! ", AccessView.clean("%s could not be reached: %s".formatted(node, why))));
     }
 
-    /** A token that is gone. */
+    /** Prints a revoked token. */
     void revoked(TokenRevoker.Revoked revoked) {
-        say("revoked %s in %.1f s; gone on %s"
+        say("revoked %s in %.1f s; removal verified on %s"
                 .formatted(
                         revoked.token().id(),
                         revoked.took().toMillis() / 1000.0,
                         revoked.since().isEmpty()
-                                ? "no member that could be looked at"
+                                ? "no member"
                                 : String.join(", ", revoked.since().keySet())));
         revoked.unseen()
                 .forEach((node, why) ->
-                        lines.wrapped("  ! ", AccessView.clean("%s could not be looked at: %s".formatted(node, why))));
+                        lines.wrapped("  ! ", AccessView.clean("%s could not be checked: %s".formatted(node, why))));
         revoked.left()
                 .ifPresent(why -> lines.wrapped(
                         "  ! ",
                         AccessView.clean(
-                                "its ACL entries still stand in user.cfg, without effect: %s; see access.orphaned-acls"
+                                "the token's ACL entries remain in user.cfg but have no effect: %s; see access.orphaned-acls"
                                         .formatted(why))));
     }
 
-    /** Names the members that were not looked at since nobody selected them; false where there are some. */
+    /** Prints the members that were not checked because they were not selected. Returns false if there are any. */
     boolean unselected(AccessPoll.OfCluster cluster) {
         if (!cluster.silent().isEmpty()) {
             return true;
         }
         java.util.Set<String> unasked = cluster.unasked();
         unasked.forEach(node -> lines.wrapped(
-                "  ! ", AccessView.clean("%s was not looked at: it is not among the selected nodes".formatted(node))));
+                "  ! ", AccessView.clean("%s was not checked, because it was not selected".formatted(node))));
         return unasked.isEmpty();
     }
 
-    /** Somebody was refused while it is watched. */
+    /** Prints a rejected request while watching. */
     void attempt(String address, boolean known) {
-        say("  refused: a call from %s%s".formatted(address, known ? ", from where it was used before" : ""));
+        say("  rejected a request from %s%s".formatted(address, known ? ", which previously used the token" : ""));
     }
 
-    /** What came of watching. */
+    /** Prints the summary after watching. */
     void attempts(Map<String, Reading<List<AttemptsFrom>>> attempts, SortedSet<String> known, Duration watched) {
         Map<String, Integer> calls = new TreeMap<>();
         attempts.forEach((node, reading) -> {
@@ -215,22 +217,24 @@ final class TokenView {
             }
         });
         if (calls.isEmpty()) {
-            say("watched for %d s: no refused call".formatted(watched.toSeconds()));
+            say("watched the access log for %d s: no rejected requests".formatted(watched.toSeconds()));
         } else {
-            say("watched for %d s: %s"
+            say("watched the access log for %d s: %s"
                     .formatted(
                             watched.toSeconds(),
                             calls.entrySet().stream()
-                                    .map(entry -> "%d refused from %s%s"
+                                    .map(entry -> "%d rejected from %s%s"
                                             .formatted(
                                                     entry.getValue(),
                                                     entry.getKey(),
-                                                    known.contains(entry.getKey()) ? " (used it before)" : ""))
+                                                    known.contains(entry.getKey())
+                                                            ? " (previously used the token)"
+                                                            : ""))
                                     .collect(Collectors.joining(", "))));
         }
     }
 
-    /** How long a revocation takes. */
+    /** Prints the timings of a revocation drill. */
     void drilled(TokenRevoker.Revoked revoked, Map<String, Duration> refused, List<String> members) {
         revoked(revoked);
         for (String member : members) {
@@ -239,34 +243,41 @@ final class TokenView {
                     .formatted(
                             member,
                             took == null
-                                    ? "not seen to refuse it"
-                                    : "refused it %.1f s after the order".formatted(took.toMillis() / 1000.0)));
+                                    ? "no rejection observed"
+                                    : "rejected the token %.1f s after the revocation started"
+                                            .formatted(took.toMillis() / 1000.0)));
         }
     }
 
-    /** What a token did: where from, what was refused, and the last lines. */
+    /** Prints a token's source addresses, denied requests and latest activity. */
     void trace(Principal who, TokenTraces traces, int last) {
         List<TokenReport.Traced> rows = traces.rows();
         if (rows.isEmpty()) {
-            say("%s: the logs do not name it".formatted(who));
+            say("%s: no activity in the logs".formatted(who));
         } else {
             Map<String, Long> from = rows.stream()
                     .filter(row -> !row.address().isEmpty())
                     .collect(Collectors.groupingBy(TokenReport.Traced::address, TreeMap::new, Collectors.counting()));
             long refused =
                     rows.stream().filter(row -> row.status().equals("403")).count();
-            say("%s: %d calls and %d tasks since %s%s"
+            say("%s: %s and %s since %s%s"
                     .formatted(
                             who,
-                            rows.stream()
-                                    .filter(row -> !row.address().isEmpty())
-                                    .count(),
-                            rows.stream().filter(row -> row.address().isEmpty()).count(),
+                            Plural.count(
+                                    rows.stream()
+                                            .filter(row -> !row.address().isEmpty())
+                                            .count(),
+                                    "request"),
+                            Plural.count(
+                                    rows.stream()
+                                            .filter(row -> row.address().isEmpty())
+                                            .count(),
+                                    "task"),
                             rows.get(0).at(),
-                            traces.cut() ? ", as far back as is kept here" : ""));
-            from.forEach((address, count) -> say("  %d calls from %s".formatted(count, address)));
+                            traces.cut() ? " (older entries omitted)" : ""));
+            from.forEach((address, count) -> say("  %s from %s".formatted(Plural.count(count, "request"), address)));
             if (refused > 0) {
-                say("  %d calls refused with 403".formatted(refused));
+                say("  %s denied with 403".formatted(Plural.count(refused, "request")));
             }
             terminal.out().println();
             for (TokenReport.Traced row : rows.subList(Math.max(0, rows.size() - last), rows.size())) {
@@ -284,7 +295,7 @@ final class TokenView {
                         "! ", AccessView.clean("%s: the logs could not be read: %s".formatted(node, why))));
     }
 
-    /** Each step with its verdict; evidence and what to do next below it. */
+    /** Prints each step's result, followed by its evidence and next actions. */
     void diagnosis(Principal token, AccessPoll.OfCluster cluster, List<Diagnosis.Step> steps) {
         terminal.out().println("%s on %s".formatted(AccessView.clean(token.id()), AccessView.name(cluster)));
         for (Diagnosis.Step step : steps) {

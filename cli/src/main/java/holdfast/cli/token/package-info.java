@@ -1,4 +1,4 @@
-/** {@code token}: API tokens, from their making to their end. */
+/** The {@code token} command, which manages the lifecycle of API tokens. */
 @NullMarked
 package holdfast.cli.token;
 
