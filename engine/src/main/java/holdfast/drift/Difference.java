@@ -6,15 +6,15 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One thing that is not as it was.
+ * One difference between two runs.
  *
- * @param kind what became of it
- * @param subject a node's name in the inventory, or a cluster's name
+ * @param kind the type of change
+ * @param subject the node's inventory name or the cluster name
  * @param cluster whether the subject is a cluster
- * @param check the check's id; empty where it is about the whole node or cluster
- * @param severity of the later finding, or of the earlier one where there is no later; empty where there is no check
- * @param before the finding of the earlier run
- * @param after the finding of the later run
+ * @param check the check id; empty if the change concerns the node or cluster itself
+ * @param severity the severity of the later finding, or else of the earlier one; empty if there is no check
+ * @param before the finding in the earlier run
+ * @param after the finding in the later run
  * @param message one sentence
  */
 public record Difference(
@@ -27,33 +27,33 @@ public record Difference(
         Optional<Finding> after,
         String message) {
 
-    /** The subject as a sentence names it. */
+    /** Returns the subject as it appears in messages. */
     public String where() {
         return cluster ? "cluster " + subject : subject;
     }
 
-    /** What became of something, worst first: the order in which differences are told. */
+    /** The type of change, worst first. Differences are reported in this order. */
     public enum Kind {
-        /** It fails now and did not before, or was accepted then. */
+        /** The check fails now, and did not fail or was waived before. */
         FAILING("newly failing", true),
-        /** It failed before and fails now, but not in the same way. */
+        /** The check still fails, but with different details. */
         CHANGED("changed", true),
-        /** The node answered before and does not now. */
-        LOST("does not answer", true),
-        /** A check could be told before and cannot now. */
-        UNTOLD("cannot be told any more", true),
-        /** A node or cluster that was not there before. */
+        /** The node was reachable and no longer is. */
+        LOST("unreachable", true),
+        /** The check had a result and is now unknown. */
+        UNTOLD("now unknown", true),
+        /** The node or cluster is new. */
         NEW("new", true),
-        /** A node or cluster that is not there any more. */
-        GONE("gone", true),
-        /** It failed before and does not now. */
+        /** The node or cluster no longer exists. */
+        GONE("removed", true),
+        /** The check no longer fails. */
         FIXED("newly fixed", false),
-        /** It fails, and somebody has accepted that since. */
+        /** The failure has been waived since the earlier run. */
         ACCEPTED("waived", false),
-        /** The node answers again. */
-        BACK("answers again", false),
-        /** A check could not be told before, and can now: it does not fail. */
-        TOLD("can be told again", false);
+        /** The node is reachable again. */
+        BACK("reachable again", false),
+        /** The check was unknown and now has a result other than a failure. */
+        TOLD("no longer unknown", false);
 
         private final String words;
         private final boolean worse;
@@ -63,17 +63,17 @@ public record Difference(
             this.worse = worse;
         }
 
-        /** As a headline says it. */
+        /** Returns the name used in headings. */
         public String words() {
             return words;
         }
 
-        /** Whether somebody should look at it: all but what is better than before. */
+        /** Whether the change needs attention, which is true of everything except improvements. */
         public boolean worse() {
             return worse;
         }
 
-        /** As reports spell it. */
+        /** Returns the name used in reports. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }

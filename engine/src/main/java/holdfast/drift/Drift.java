@@ -22,13 +22,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What is different between two runs. Only what both runs asked is compared, by status and by
- * {@linkplain Finding#fingerprint fingerprint}: another measurement is no difference, and neither is another sentence
- * about what passes.
+ * The differences between two runs. Only checks that are in both runs are compared, by status and
+ * {@linkplain Finding#fingerprint fingerprint}, so a different measurement or different wording is not drift.
  *
  * @param since the earlier run
- * @param differences the worst kind first, then by severity, then in the later run's order
- * @param remarks what makes the two runs hard to compare, such as another policy; a sentence each
+ * @param differences sorted by kind (worst first), then by severity, then in the order of the later run
+ * @param remarks one sentence for each caveat of the comparison, such as a policy change
  */
 public record Drift(Since since, List<Difference> differences, List<String> remarks) {
 
@@ -38,37 +37,37 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
     }
 
     /**
-     * The run that a later one is compared with.
+     * The baseline of a comparison.
      *
-     * @param run its id
-     * @param at when it began
-     * @param what it was looked up as, such as {@code the approved run}; empty for a run that was named
+     * @param run the run id
+     * @param at the start time
+     * @param what how the run was selected, such as {@code the approved run}; empty if it was selected by id
      */
     public record Since(String run, Instant at, String what) {}
 
-    /** Whether anything is different, for better or worse. */
+    /** Whether there are any differences, including improvements. */
     public boolean any() {
         return !differences.isEmpty();
     }
 
-    /** Whether anything is different that somebody should look at. */
+    /** Whether any difference needs attention. */
     public boolean worse() {
         return differences.stream().anyMatch(difference -> difference.kind().worse());
     }
 
-    /** How many differences are of this kind. */
+    /** Returns the number of differences of this kind. */
     public int count(Difference.Kind kind) {
         return Math.toIntExact(differences.stream()
                 .filter(difference -> difference.kind() == kind)
                 .count());
     }
 
-    /** The differences from one run to another that came later; {@code what} as in {@link Since}. */
+    /** Compares a run with a later one. See {@link Since} for {@code what}. */
     public static Drift between(Run before, Run after, String what) {
         return new Comparer(before, after).compare(new Since(before.id(), before.startedAt(), what));
     }
 
-    /** A subject: a node by its name, a cluster by its identity where both runs know it. */
+    /** Identifies a node by its name, and a cluster by its id if both runs have one. */
     private record Key(boolean cluster, String id) {}
 
     private static final class Comparer {
@@ -92,7 +91,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
             nodes();
             clusters();
             List<Difference> sorted = new ArrayList<>(found);
-            // A stable sort: within a kind and a severity the order of the run stays.
+            // The sort is stable, so the run order is preserved within a kind and severity.
             sorted.sort(Comparator.comparing(Difference::kind)
                     .thenComparing(
                             difference ->
@@ -121,49 +120,50 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
             boolean read = earlier.state() == NodeResult.State.OK;
             boolean reads = later.state() == NodeResult.State.OK;
             if (read && !reads) {
-                found.add(whole(
+                found.add(subjectDifference(
                         Difference.Kind.LOST,
                         later.name(),
                         false,
                         later.error()
                                 .map(error -> "%s: %s".formatted(error.phase().label(), error.message()))
                                 .orElse(later.state().label())));
-                // All of its checks are unknown for this one reason.
+                // All checks of the node are unknown for this one reason.
                 return;
             }
             if (!read && reads) {
-                found.add(whole(Difference.Kind.BACK, later.name(), false, "it could not be read before"));
+                found.add(subjectDifference(
+                        Difference.Kind.BACK, later.name(), false, "the node could not be read in the earlier run"));
             }
             if (read) {
                 membership(earlier, later);
             }
-            // A check of clusters moves with its node: from the node to the cluster that it joins, and back.
+            // Cluster checks move from a node to the cluster that it joins, and back when it leaves.
             boolean moved = !earlier.cluster().equals(later.cluster());
             findings(later.name(), false, earlier.findings(), later.findings(), read, !moved);
         }
 
         private void membership(NodeResult earlier, NodeResult later) {
             if (!earlier.cluster().equals(later.cluster())) {
-                found.add(whole(
+                found.add(subjectDifference(
                         Difference.Kind.CHANGED,
                         later.name(),
                         false,
-                        "%s, and was %s before".formatted(member(later), member(earlier))));
+                        "now %s (before: %s)".formatted(member(later), member(earlier))));
             }
             Optional<String> name = later.facts().map(NodeFacts::hostname);
             Optional<String> former = earlier.facts().map(NodeFacts::hostname);
             if (name.isPresent() && former.isPresent() && !name.equals(former)) {
-                found.add(whole(
+                found.add(subjectDifference(
                         Difference.Kind.CHANGED,
                         later.name(),
                         false,
-                        "it calls itself %s, and called itself %s before: is it another machine?"
+                        "the hostname is now %s (before: %s); this may be a different machine"
                                 .formatted(Clean.line(name.get(), 80), Clean.line(former.get(), 80))));
             }
         }
 
         private static String member(NodeResult node) {
-            return node.cluster().map(cluster -> "in cluster " + cluster).orElse("in no cluster");
+            return node.cluster().map(cluster -> "in cluster " + cluster).orElse("standalone");
         }
 
         private void clusters() {
@@ -189,7 +189,10 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
             });
         }
 
-        /** A cluster none of whose members answers is neither gone nor, when they are back, new: they are told. */
+        /**
+         * Whether all members were unreachable. Such a cluster is neither removed nor, later, new; its nodes are
+         * reported instead.
+         */
         private static boolean wereSilent(ClusterResult cluster, Run run) {
             List<NodeResult> members = run.nodes().stream()
                     .filter(node -> cluster.members().contains(node.name()))
@@ -200,14 +203,16 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
         private void cluster(ClusterResult earlier, ClusterResult later) {
             boolean sameMembers = Set.copyOf(earlier.members()).equals(Set.copyOf(later.members()));
             if (!sameHosts && !sameMembers) {
-                // What all members say together cannot be compared with what some of them say.
+                // Cluster results that are based on different members are not comparable.
                 apart.add(later.name());
                 return;
             }
             findings(later.name(), true, earlier.findings(), later.findings(), true, true);
         }
 
-        /** Two clusters may bear the same name; a cluster whose CA no member could read has only its name. */
+        /**
+         * Two clusters can have the same name. If no member could read the CA, the name is all there is to match on.
+         */
         private static Key key(ClusterResult cluster, List<ClusterResult> others) {
             boolean known = others.stream()
                     .filter(other -> other.name().equals(cluster.name()))
@@ -216,8 +221,10 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
         }
 
         /**
-         * @param told whether the subject could be read before
-         * @param whole whether both runs asked it the same checks, so that one without an answer is a difference
+         * Compares the findings of one node or cluster.
+         *
+         * @param told whether the subject could be read in the earlier run
+         * @param whole whether the same checks applied in both runs, so that a missing result is a difference
          */
         private void findings(
                 String subject,
@@ -260,11 +267,11 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                                 Optional.of(former.severity()),
                                 Optional.of(former),
                                 Optional.empty(),
-                                "this run has no answer to it (before: %s)".formatted(former.message()))));
+                                "no result in this run (before: %s)".formatted(former.message()))));
             }
         }
 
-        /** A check that both runs asked, and that told nothing of this subject before. */
+        /** Handles a check that is in both runs but had no earlier finding for this subject. */
         private void appeared(String subject, boolean cluster, Finding finding) {
             if (finding.status() == Finding.Status.FAIL) {
                 found.add(new Difference(
@@ -279,7 +286,12 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
             }
         }
 
-        /** @param told whether the node could be read before: that it answers again is told once, not for each check */
+        /**
+         * Classifies the change of one finding.
+         *
+         * @param told whether the node could be read before; a node that is reachable again is reported once, not per
+         *     check
+         */
         private Optional<Difference.Kind> kind(Finding former, Finding finding, boolean told) {
             return switch (finding.status()) {
                 case FAIL ->
@@ -317,31 +329,31 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
             return switch (kind) {
                 case CHANGED ->
                     former.status() != finding.status()
-                            ? "%s before, %s now: %s"
+                            ? "changed from %s to %s: %s"
                                     .formatted(
                                             former.status().label(),
                                             finding.status().label(),
                                             finding.message())
                             : former.severity() != finding.severity()
-                                    ? "%s before, %s now: %s"
+                                    ? "changed from %s to %s: %s"
                                             .formatted(
                                                     former.severity().label(),
                                                     finding.severity().label(),
                                                     finding.message())
                                     : former.message().equals(finding.message())
-                                            ? finding.message() + " (its evidence has changed)"
+                                            ? finding.message() + " (the evidence has changed)"
                                             : "%s (before: %s)".formatted(finding.message(), former.message());
                 case FAILING ->
                     finding.waiver()
-                            .map(waiver -> "%s (its waiver by %s expired after %s)"
+                            .map(waiver -> "%s (the waiver by %s expired after %s)"
                                     .formatted(finding.message(), waiver.owner(), waiver.expires()))
                             .orElse(
                                     former.status() == Finding.Status.WAIVED
-                                            ? finding.message() + " (its waiver is gone)"
+                                            ? finding.message() + " (the waiver was removed)"
                                             : finding.message());
                 case ACCEPTED ->
                     finding.waiver()
-                            .map(waiver -> "%s (accepted by %s until %s: %s)"
+                            .map(waiver -> "%s (waived by %s until %s: %s)"
                                     .formatted(finding.message(), waiver.owner(), waiver.expires(), waiver.reason()))
                             .orElse(finding.message());
                 case FIXED -> "%s (before: %s)".formatted(finding.message(), former.message());
@@ -351,30 +363,30 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
 
         private void appeared(String name, boolean cluster, List<Finding> findings) {
             if (!sameHosts && !before.context().limit().isEmpty()) {
-                // The earlier run was not asked about it.
+                // The earlier run's limit may have excluded it.
                 return;
             }
             long failing = findings.stream()
                     .filter(finding -> finding.status() == Finding.Status.FAIL)
                     .count();
-            found.add(whole(
+            found.add(subjectDifference(
                     Difference.Kind.NEW,
                     name,
                     cluster,
-                    failing == 0
-                            ? "nothing fails on it"
-                            : "%d of its checks %s".formatted(failing, Plural.of(failing, "fails", "fail"))));
+                    failing == 0 ? "no failed checks" : Plural.count(failing, "failed check")));
         }
 
         private void disappeared(String name, boolean cluster) {
             if (!sameHosts && !after.context().limit().isEmpty()) {
-                // This run was not asked about it.
+                // This run's limit may have excluded it.
                 return;
             }
-            found.add(whole(Difference.Kind.GONE, name, cluster, "it was in the earlier run and is not in this one"));
+            found.add(subjectDifference(
+                    Difference.Kind.GONE, name, cluster, "present in the earlier run but not in this one"));
         }
 
-        private static Difference whole(Difference.Kind kind, String name, boolean cluster, String message) {
+        private static Difference subjectDifference(
+                Difference.Kind kind, String name, boolean cluster, String message) {
             return new Difference(
                     kind,
                     name,
@@ -388,17 +400,16 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
 
         private List<String> remarks() {
             List<String> remarks = new ArrayList<>();
-            // Its digest is of the selected hosts' policies.
+            // The digest covers only the selected hosts' policies.
             if (sameHosts
                     && !before.context().policyDigest().equals(after.context().policyDigest())) {
-                remarks.add(
-                        "the policy, or a profile of holdfast, has changed since: what is right is not what was right then");
+                remarks.add("the policy or a built-in profile has changed since the earlier run");
             }
             if (!before.context().limit().equals(after.context().limit())) {
-                remarks.add("the earlier run was limited to %s, this one to %s".formatted(limit(before), limit(after)));
+                remarks.add("the runs have different scopes: %s before, %s now".formatted(limit(before), limit(after)));
             }
             if (!apart.isEmpty()) {
-                remarks.add("what the members of %s say together was not compared: the runs asked different members"
+                remarks.add("cluster checks for %s were not compared because the runs scanned different members"
                         .formatted(String.join(", ", apart)));
             }
             Set<String> added = new TreeSet<>(after.checks());
@@ -408,20 +419,18 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                         .filter(finding -> added.contains(finding.check()))
                         .filter(finding -> finding.status() == Finding.Status.FAIL)
                         .count();
-                remarks.add("the earlier run did not ask %s%s"
+                remarks.add("the earlier run did not include %s%s"
                         .formatted(
                                 names(added),
-                                failing == 0
-                                        ? ""
-                                        : ", of which %d %s".formatted(failing, Plural.of(failing, "fails", "fail"))));
+                                failing == 0 ? "" : " (%s in this run)".formatted(Plural.count(failing, "failure"))));
             }
             Set<String> left = new TreeSet<>(before.checks());
             left.removeAll(new LinkedHashSet<>(after.checks()));
             if (!left.isEmpty()) {
-                remarks.add("this run did not ask " + names(left));
+                remarks.add("this run did not include " + names(left));
             }
             if (!Objects.equals(before.context().version(), after.context().version())) {
-                remarks.add("the earlier run was made by holdfast %s, this one by %s"
+                remarks.add("the earlier run used holdfast %s; this run used %s"
                         .formatted(before.context().version(), after.context().version()));
             }
             if (acrossVersions) {
@@ -434,7 +443,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
 
         private static String limit(Run run) {
             return run.context().limit().isEmpty()
-                    ? "no nodes in particular"
+                    ? "all nodes"
                     : "'" + run.context().limit() + "'";
         }
 

@@ -1,4 +1,4 @@
-/** What is different between two runs; pure. */
+/** Compares two runs. This package has no side effects. */
 @NullMarked
 package holdfast.drift;
 

@@ -12,27 +12,30 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The rows of {@code holdfast access matrix} as one HTML file: to be sent, opened anywhere, searched and printed. */
+/** Renders {@code holdfast access matrix} as a self-contained, searchable and printable HTML file. */
 public final class AccessPage {
 
     private AccessPage() {}
 
-    /** @param version of the program */
+    /**
+     * Renders the page.
+     *
+     * @param version the holdfast version
+     */
     public static String of(AccessRun run, List<AccessRun.Matrix> clusters, String version) {
-        Html page = new Html("Who may do what", List.of("page.css", "access.css"), "access.js");
-        page.raw("<h1>Who may do what</h1>\n<p>As the clusters said at ")
+        Html page = new Html("Access matrix", List.of("page.css", "access.css"), "access.js");
+        page.raw("<h1>Access matrix</h1>\n<p>Collected at ")
                 .text(run.askedAt().truncatedTo(ChronoUnit.SECONDS).toString())
-                .raw("; holdfast ")
+                .raw(" by holdfast ")
                 .text(version)
                 .raw(".</p>\n");
-        page.raw("<div class=\"bar\"><label for=\"filter\">Filter <input id=\"filter\" type=\"search\""
-                + " autocomplete=\"off\" spellcheck=\"false\" placeholder=\"words: a user, a path, a role, a privilege\">"
-                + "</label><output id=\"count\" for=\"filter\"></output></div>\n");
+        page.raw(
+                "<div class=\"bar\"><label for=\"filter\">Filter <input id=\"filter\" type=\"search\" autocomplete=\"off\" spellcheck=\"false\" placeholder=\"user, path, role or privilege\"></label><output id=\"count\" for=\"filter\"></output></div>\n");
         run.polled()
                 .unplaced()
                 .forEach((node, why) -> page.raw("<p><strong>")
                         .text(node)
-                        .raw("</strong> does not answer, and no cluster that did knows it: ")
+                        .raw("</strong> is unreachable and is not a member of any reachable cluster: ")
                         .text(why)
                         .raw("</p>\n"));
         int number = 0;
@@ -49,7 +52,7 @@ public final class AccessPage {
                 .raw("</h2>\n");
         switch (cluster.cluster().access()) {
             case Reading.Unknown<ClusterAccess>(var why) ->
-                page.raw("<p>Cannot tell: ").text(why).raw("</p>\n");
+                page.raw("<p>Permissions could not be read: ").text(why).raw("</p>\n");
             case Reading.Known<ClusterAccess>(var known) ->
                 tables(page, cluster, known.files().config(), "c%d".formatted(number));
         }
@@ -62,11 +65,10 @@ public final class AccessPage {
             cluster.notes().forEach(note -> page.raw("<li>").text(note).raw("</li>"));
             page.raw("</ul>\n");
         }
-        // A role's privileges stand in one place: the rows lead there, and the filter looks there.
+        // Each role's privileges are listed once. Rows refer to that list, and the filter searches it.
         Map<String, String> roles = new LinkedHashMap<>();
-        page.raw("<table class=\"rows\">\n<thead><tr><th scope=\"col\">Who</th><th scope=\"col\">Path</th>"
-                + "<th scope=\"col\">Role</th><th scope=\"col\">Where from</th>"
-                + "<th scope=\"col\">Privileges</th></tr></thead>\n<tbody>\n");
+        page.raw(
+                "<table class=\"rows\">\n<thead><tr><th scope=\"col\">Subject</th><th scope=\"col\">Path</th><th scope=\"col\">Role</th><th scope=\"col\">Source</th><th scope=\"col\">Privileges</th></tr></thead>\n<tbody>\n");
         cluster.matrix()
                 .rows()
                 .forEach(row -> row(
@@ -74,11 +76,11 @@ public final class AccessPage {
                         row,
                         privileges(config, row.role()),
                         roles.computeIfAbsent(row.role(), role -> prefix + "r" + roles.size())));
-        page.raw("</tbody>\n</table>\n<details class=\"roles\"><summary>What these roles hold</summary>\n<dl>\n");
+        page.raw("</tbody>\n</table>\n<details class=\"roles\"><summary>Privileges by role</summary>\n<dl>\n");
         roles.forEach((role, id) -> page.raw("<dt>")
                 .text(role)
                 .raw("</dt><dd id=\"" + id + "\">")
-                .text(privileges(config, role).isEmpty() ? "nothing" : String.join(" ", privileges(config, role)))
+                .text(privileges(config, role).isEmpty() ? "none" : String.join(" ", privileges(config, role)))
                 .raw("</dd>\n"));
         page.raw("</dl>\n</details>\n");
     }
@@ -87,7 +89,11 @@ public final class AccessPage {
         return config.role(role).map(UserConfig.Role::privileges).orElseGet(TreeSet::new);
     }
 
-    /** @param id of the role's privileges on the page, ours */
+    /**
+     * Writes one row.
+     *
+     * @param id the generated element id of the role's privilege list
+     */
     private static void row(Html page, AccessMatrix.Row row, SortedSet<String> whole, String id) {
         boolean off = row.state() != AccessMatrix.State.ACTIVE;
         boolean all = row.privileges().equals(whole);
@@ -95,7 +101,7 @@ public final class AccessPage {
         page.raw("<tr")
                 .raw(marks.isEmpty() ? "" : " class=\"" + marks.strip() + "\"")
                 .raw(all ? " data-role=\"" + id + "\"" : "")
-                .raw("><td class=\"id\" data-label=\"Who\"><span>")
+                .raw("><td class=\"id\" data-label=\"Subject\"><span>")
                 .text(row.subject().toString())
                 .raw(off ? " <span class=\"state\">(" : "")
                 .text(row.state().label())
@@ -104,7 +110,7 @@ public final class AccessPage {
                 .text(row.path())
                 .raw("</td><td class=\"role\" data-label=\"Role\">")
                 .text(row.role())
-                .raw("</td><td data-label=\"Where from\">")
+                .raw("</td><td data-label=\"Source\">")
                 .text(row.how())
                 .raw("</td><td data-label=\"Privileges\"><span>")
                 .text(

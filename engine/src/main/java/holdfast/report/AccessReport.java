@@ -21,22 +21,22 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The answers of {@code holdfast access} as {@code holdfast.access/1}. New fields may come, none is renamed; the JSON
- * Schema is beside this class.
+ * Renders the output of {@code holdfast access} as {@code holdfast.access/1}. Fields may be added but are never
+ * renamed. The JSON Schema is {@value #SCHEMA_RESOURCE}.
  */
 public final class AccessReport {
 
-    /** The schema's name, and the value of the field {@code schema}. */
+    /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.access/1";
 
-    /** Where the JSON Schema stands on the class path. */
+    /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/report/access-1.schema.json";
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private AccessReport() {}
 
-    /** The answers to one question, with line breaks and a final line feed. */
+    /** Renders the results of one permission query, pretty-printed with a trailing newline. */
     public static String can(AccessRun run, AccessRun.Question question, List<AccessRun.Answered> answers) {
         ObjectNode root = root(run, "can");
         ObjectNode asked = root.putObject("question");
@@ -54,7 +54,7 @@ public final class AccessReport {
         return rendered(root);
     }
 
-    /** The rows of a matrix. */
+    /** Renders an access matrix as JSON. */
     public static String matrix(AccessRun run, AccessRun.Wanted wanted, List<AccessRun.Matrix> found) {
         ObjectNode root = root(run, "matrix");
         ObjectNode asked = root.putObject("question");
@@ -67,7 +67,7 @@ public final class AccessReport {
             ObjectNode json = cluster(clusters, one.cluster(), one.notes());
             json.put("cut", one.matrix().cut());
             ArrayNode rows = json.putArray("rows");
-            // Of many rows with the privileges of one role, all have the same array.
+            // Rows with the same privileges share one array.
             Map<SortedSet<String>, ArrayNode> privileges = new HashMap<>();
             one.matrix().rows().forEach(row -> {
                 ObjectNode each = rows.addObject();
@@ -102,7 +102,7 @@ public final class AccessReport {
         return state.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The rows of a matrix as CSV. */
+    /** Renders an access matrix as CSV. */
     public static String matrixCsv(List<AccessRun.Matrix> found) {
         Csv csv = new Csv()
                 .line(List.of(
@@ -140,7 +140,7 @@ public final class AccessReport {
         return csv.toString();
     }
 
-    /** The differences to the lists. */
+    /** Renders the differences from the access lists as JSON. */
     public static String diff(AccessRun run, List<AccessRun.Compared> found) {
         ObjectNode root = root(run, "diff");
         ArrayNode clusters = root.putArray("clusters");
@@ -170,7 +170,7 @@ public final class AccessReport {
         return rendered(root);
     }
 
-    /** The differences to the lists as CSV. */
+    /** Renders the differences from the access lists as CSV. */
     public static String diffCsv(List<AccessRun.Compared> found) {
         Csv csv = new Csv()
                 .line(List.of("cluster", "kind", "what", "id", "expected", "actual", "line", "administrative"));
@@ -187,7 +187,7 @@ public final class AccessReport {
         return csv.toString();
     }
 
-    /** Lists as a policy file in YAML, or in JSON. */
+    /** Renders access lists as a policy file in YAML or JSON. */
     public static String policy(AccessRun run, List<AccessList> lists, boolean json) {
         Map<String, Object> policy = Map.of(
                 "access", Map.of("lists", lists.stream().map(PolicyKeys::plain).toList()));
@@ -195,9 +195,9 @@ public final class AccessReport {
             return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(policy) + "\n";
         }
         return """
-                # Who has access, as holdfast access export found it at %s.
-                # Change it to what should be, and compare: holdfast access diff -i INVENTORY --policy THIS-FILE
-                # Not in it: comments, names and addresses of users, what is in pools, realms, second factors.
+                # Access configuration exported by holdfast access export at %s.
+                # Edit it to the desired state, then compare: holdfast access diff -i INVENTORY --policy THIS-FILE
+                # Not included: comments, users' names and email addresses, pool members, realms, second factors.
                 """.formatted(run.askedAt().truncatedTo(ChronoUnit.SECONDS)) + YamlWriter.write(policy);
     }
 

@@ -16,26 +16,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The findings of a run, each told once for all nodes of which it says the same. The findings of a node that did not
- * answer are left out: they say that it did not answer, once for each check.
+ * The findings of a run, grouped so that an identical finding on several nodes is reported once. Findings of
+ * unreachable nodes are omitted, because they only repeat the connection error for each check.
  *
- * @param checks those with a finding: what fails first, by severity, then what cannot be told, then what is waived
- * @param numbers the number of the case that each finding is told in; by identity
+ * @param checks the checks that have a finding: failures by severity, then unknown, then waived
+ * @param numbers the case number of each finding, keyed by identity
  */
 record Cases(List<OfCheck> checks, IdentityHashMap<Finding, Integer> numbers) {
 
-    /** How many cases of one kind are told in full; of what passes or does not apply it is one. */
+    /** The maximum number of cases shown in full per group. Passed and skipped findings get a single case. */
     private static final int LOUD = 200;
 
     /**
      * The findings of one check.
      *
-     * @param title what the check wants, as its findings say
-     * @param groups of findings that say the same but for their measurements, in the order of the checks
+     * @param title the check's title, taken from its findings
+     * @param groups findings that differ only in their measurements
      */
     record OfCheck(String id, String title, List<Group> groups) {
 
-        /** How many nodes and clusters it came out so on. */
+        /** Returns the number of nodes and clusters with this status. */
         int count(Finding.Status status) {
             return groups.stream()
                     .filter(group -> group.finding().status() == status)
@@ -45,9 +45,9 @@ record Cases(List<OfCheck> checks, IdentityHashMap<Finding, Integer> numbers) {
     }
 
     /**
-     * Findings of the same fingerprint.
+     * Findings with the same grouping key.
      *
-     * @param finding the first of them
+     * @param finding the first finding
      */
     record Group(Finding finding, List<Case> cases) {
 
@@ -57,16 +57,16 @@ record Cases(List<OfCheck> checks, IdentityHashMap<Finding, Integer> numbers) {
     }
 
     /**
-     * Findings that are the same to the letter.
+     * Findings with identical text.
      *
-     * @param number unique in the run, from 1
-     * @param finding one of them
-     * @param places where it was found
-     * @param various whether they are only alike: what is left when there are too many to be told each
+     * @param number unique within the run, starting at 1
+     * @param finding a representative finding
+     * @param places the affected nodes and clusters
+     * @param various whether the findings are only similar, as in the remainder that is too large to list individually
      */
     record Case(int number, Finding finding, List<Place> places, boolean various) {}
 
-    /** A node by its name in the inventory, or a cluster by its name. */
+    /** A node by its inventory name, or a cluster by its name. */
     record Place(String name, boolean cluster) {}
 
     private record Likeness(Finding.Status status, Severity severity, String key, Optional<Waiver> waiver) {}
@@ -82,7 +82,7 @@ record Cases(List<OfCheck> checks, IdentityHashMap<Finding, Integer> numbers) {
 
     private record Found(Finding finding, Place place) {}
 
-    /** Sorts the findings of a run into cases. */
+    /** Groups the findings of a run into cases. */
     static Cases of(Run run) {
         Map<String, Map<Likeness, Map<Letter, List<Found>>>> sorted = new LinkedHashMap<>();
         run.checks().forEach(check -> sorted.put(check, new LinkedHashMap<>()));

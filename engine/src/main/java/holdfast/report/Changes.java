@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What became of each finding and each subject since an earlier run. */
+/** Looks up how each finding, node and cluster changed since an earlier run. */
 final class Changes {
 
     private record Place(boolean cluster, String subject, String check) {}
@@ -23,12 +23,12 @@ final class Changes {
                         difference.kind())));
     }
 
-    /** What became of a check's finding; empty where it is as it was, or where there is nothing to compare with. */
+    /** Returns how a check's finding changed; empty if it is unchanged or there is no earlier run. */
     Optional<Difference.Kind> of(Scope subject, String check) {
         return Optional.ofNullable(kinds.get(new Place(subject.cluster(), subject.name(), check)));
     }
 
-    /** What became of a whole node or cluster, such as that it is new. */
+    /** Returns how the node or cluster itself changed, for example that it is new. */
     Optional<Difference.Kind> of(Scope subject) {
         return of(subject, "");
     }

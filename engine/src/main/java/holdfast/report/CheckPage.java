@@ -4,16 +4,16 @@ import holdfast.check.Severity;
 import java.util.List;
 
 /**
- * What is known of a check apart from any run.
+ * The documentation of a check, independent of any run.
  *
- * @param id such as {@code sshd.root-login}
- * @param title what it wants
- * @param problem what is wrong wherever it fails
- * @param severity how much a failure matters
- * @param cluster whether it is about a cluster as one thing
- * @param tags words that it can be selected by
- * @param references where the demand comes from, such as {@code CIS Debian 12 5.1.20}
- * @param text why it is asked, what mends it and when not to, in Markdown
+ * @param id for example {@code sshd.root-login}
+ * @param title the desired state
+ * @param problem a short statement of the failure
+ * @param severity the severity of a failure
+ * @param cluster whether the check applies to a cluster rather than a node
+ * @param tags the tags that select the check
+ * @param references the sources of the requirement, such as {@code CIS Debian 12 5.1.20}
+ * @param text the rationale, the fix and its caveats, in Markdown
  */
 public record CheckPage(
         String id,

@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Comma-separated values (RFC 4180), safe for programs that take a cell for a formula: one that would begin like a
- * formula gets an apostrophe before it (OWASP, CSV Injection).
+ * Writes comma-separated values (RFC 4180). A cell that starts like a spreadsheet formula is prefixed with an
+ * apostrophe (OWASP, CSV Injection).
  */
 final class Csv {
 
-    /** What spreadsheets begin a formula with, in both widths. */
+    /** The characters that start a spreadsheet formula, in ASCII and full-width forms. */
     private static final String FORMULA = "=+-@\uff1d\uff0b\uff0d\uff20";
 
     private static final int LONGEST = 4000;
 
     private final StringBuilder text = new StringBuilder();
 
-    /** Adds a line; every cell is quoted and cleaned. */
+    /** Adds a line, quoting and sanitizing every cell. */
     Csv line(List<String> cells) {
         text.append(cells.stream().map(Csv::cell).collect(Collectors.joining(",")))
                 .append("\r\n");

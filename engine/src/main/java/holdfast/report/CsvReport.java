@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A run as comma-separated values: a line of column names, then a line per finding. Columns are only ever added, behind
- * the others; docs/reports.md has what each holds.
+ * Renders a run as CSV: a header line, then one line per finding. New columns are only appended. See docs/reports.md
+ * for the columns.
  */
 final class CsvReport {
 
@@ -40,7 +40,7 @@ final class CsvReport {
             "change",
             "fingerprint");
 
-    /** Between several lines in one cell. */
+    /** Separates multiple lines within a cell. */
     private static final String BETWEEN = " | ";
 
     private CsvReport() {}
@@ -53,7 +53,7 @@ final class CsvReport {
                 csv.line(row(reported.run(), subject, finding, changes.of(subject, finding.check())));
             }
             if (subject.findings().isEmpty()) {
-                // A node that was not read would be missing altogether.
+                // Without this row, an unreachable node would be missing from the report.
                 subject.trouble().ifPresent(trouble -> csv.line(unread(reported.run(), subject, trouble)));
             }
         }

@@ -12,22 +12,22 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The answers of {@code holdfast access failures} as {@code holdfast.failures/1}. New fields may come, none is renamed; the JSON
- * Schema is {@value #SCHEMA_RESOURCE}.
+ * Renders the output of {@code holdfast access failures} as {@code holdfast.failures/1}. Fields may be added but are
+ * never renamed. The JSON Schema is {@value #SCHEMA_RESOURCE}.
  */
 public final class FailedLoginsReport {
 
-    /** The schema's name, and the value of the field {@code schema}. */
+    /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.failures/1";
 
-    /** Where the JSON Schema stands on the class path. */
+    /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/report/failures-1.schema.json";
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private FailedLoginsReport() {}
 
-    /** With line breaks and a final line feed. */
+    /** Renders the report, pretty-printed with a trailing newline. */
     public static String of(List<FailedLoginsPoll.OfNode> nodes) {
         ObjectNode root = MAPPER.createObjectNode();
         root.put("schema", SCHEMA);

@@ -7,25 +7,26 @@ import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** The findings of a page, check by check: what was found where, why it matters, and what mends it. */
+/** Writes the findings section of the HTML report, with each check's results, rationale and fix. */
 final class FindingList {
 
-    /** How many characters of a file or difference are shown. */
+    /** The maximum number of characters shown of a file or diff. */
     static final int FILE = 20_000;
 
-    /** From this length on a page tells no more evidence: a browser on a phone has to open it. */
+    /** The page size above which evidence is omitted, so that a mobile browser can still open the page. */
     private static final int ENOUGH = 12_000_000;
 
-    /** How many characters of a message are shown then. */
+    /** The maximum message length once the page exceeds that size. */
     private static final int BRIEF = 200;
 
     private static final int EVIDENCE = 40;
 
-    /** How many nodes are named where all is well. */
+    /** The number of nodes listed for a passed check. */
     private static final int FEW = 6;
 
-    /** How many cases of a kind are shown before the rest is folded. */
+    /** The number of cases shown per group before the rest are collapsed. */
     private static final int SHOWN = 3;
 
     private final Html page;
@@ -33,7 +34,11 @@ final class FindingList {
     private final Map<String, CheckPage> known;
     private final String reach;
 
-    /** @param reach the options that lead to the same nodes, as a shell takes them */
+    /**
+     * Creates the section writer.
+     *
+     * @param reach the shell-quoted options that select the same nodes
+     */
     FindingList(Html page, Cases cases, Map<String, CheckPage> known, String reach) {
         this.reach = reach;
         this.page = page;
@@ -44,9 +49,9 @@ final class FindingList {
     void write() {
         page.raw("<section id=\"findings\" aria-labelledby=\"findings-h\">\n")
                 .raw("<h2 id=\"findings-h\" tabindex=\"-1\">Findings</h2>\n")
-                .raw("<p id=\"none\" hidden>No finding is as the filter wants it.</p>\n");
+                .raw("<p id=\"none\" hidden>No findings match the filter.</p>\n");
         if (cases.checks().isEmpty()) {
-            page.raw("<p>There are none.</p>\n");
+            page.raw("<p>No findings.</p>\n");
         }
         List<Integer> passing = new ArrayList<>();
         for (int i = 0; i < cases.checks().size(); i++) {
@@ -62,16 +67,14 @@ final class FindingList {
         page.raw("</section>\n");
     }
 
-    /** What is well everywhere, in one table: a line for each thing that it says. */
+    /** Writes one table of the checks that passed or were skipped on every node, with a row per distinct message. */
     private void passing(List<Integer> numbers) {
         page.raw("<details class=\"fold quiet passing\" open><summary>")
                 .text(Html.format(
-                        "%,d %s, or %s not apply",
-                        numbers.size(),
-                        Plural.of(numbers.size(), "check passes", "checks pass"),
-                        Plural.of(numbers.size(), "does", "do")))
+                        "%,d %s passed or not applicable",
+                        numbers.size(), Plural.of(numbers.size(), "check", "checks")))
                 .raw("</summary>\n");
-        page.table("What passes");
+        page.table("Passed checks");
         page.raw("<thead><tr><th scope=\"col\">Check</th><th scope=\"col\">Result</th><th scope=\"col\">Nodes</th>"
                 + "</tr></thead>\n");
         for (int number : numbers) {
@@ -117,8 +120,8 @@ final class FindingList {
         if (fails) {
             HtmlReport.severity(page, worst.finding().severity());
         }
-        // Of a check that another version had, only what it wanted is known.
-        page.text(fails && about != null ? about.problem() : check.title(), 300)
+        // A check from another holdfast version has no page, so only its title is available.
+        page.text(heading(check, about), 300)
                 .raw("</h3>\n<p class=\"soft\"><code>")
                 .text(check.id(), 300)
                 .raw("</code>");
@@ -130,8 +133,8 @@ final class FindingList {
             }
         }
         page.raw("</p>\n");
-        if (fails && about != null) {
-            page.raw("<p class=\"soft\">Wanted: ").text(check.title(), 300).raw("</p>\n");
+        if (worst.finding().failing() && !worst.finding().undetermined() && about != null) {
+            page.raw("<p class=\"soft\">Requirement: ").text(check.title(), 300).raw("</p>\n");
         }
         List<Cases.Group> quiet = new ArrayList<>();
         for (Cases.Group group : check.groups()) {
@@ -154,6 +157,17 @@ final class FindingList {
         page.raw("</article>\n");
     }
 
+    /** Returns the heading of a check that did not pass everywhere. It must never read as if the check passed. */
+    private static String heading(Cases.OfCheck check, @Nullable CheckPage about) {
+        Finding worst = check.groups().get(0).finding();
+        boolean waived = worst.status() == Finding.Status.WAIVED;
+        if (worst.undetermined()) {
+            return (waived ? "Waived, result unknown: " : "Result unknown: ") + check.title();
+        }
+        return (waived ? "Waived failure: " : "")
+                + (about == null ? "Requirement not met: " + check.title() : about.problem());
+    }
+
     private static boolean isQuiet(Cases.Group group) {
         return group.finding().status() == Finding.Status.PASS
                 || group.finding().status() == Finding.Status.SKIP;
@@ -163,14 +177,14 @@ final class FindingList {
         int pass = check.count(Finding.Status.PASS);
         int skip = check.count(Finding.Status.SKIP);
         return pass == 0
-                ? Html.format("Does not apply: %,d", skip)
+                ? Html.format("Not applicable: %,d", skip)
                 : skip == 0
-                        ? Html.format("Passes: %,d", pass)
-                        : Html.format("Passes: %,d; does not apply: %,d", pass, skip);
+                        ? Html.format("Passed: %,d", pass)
+                        : Html.format("Passed: %,d; not applicable: %,d", pass, skip);
     }
 
     private void about(CheckPage about) {
-        page.raw("<details class=\"fold why\" open><summary>Why it matters, and what the fix does</summary>\n");
+        page.raw("<details class=\"fold why\" open><summary>Why it matters and how to fix it</summary>\n");
         Markdown.write(page, about.text(), 4);
         if (!about.references().isEmpty()) {
             page.raw("<h4>References</h4><ul>");
@@ -181,7 +195,7 @@ final class FindingList {
         page.raw("</details>\n");
     }
 
-    // ------------------------------------------------------------------ what says the same
+    // ------------------------------------------------------------------ groups of findings
 
     private void group(Cases.Group group) {
         Finding finding = group.finding();
@@ -198,7 +212,7 @@ final class FindingList {
             if (i == SHOWN) {
                 page.raw("<details class=\"fold more\" open><summary>")
                         .text(Html.format(
-                                "The same, measured otherwise, on %,d more",
+                                "%,d more with the same finding but different values",
                                 group.cases().subList(i, group.cases().size()).stream()
                                         .mapToInt(one -> one.places().size())
                                         .sum()))
@@ -220,7 +234,7 @@ final class FindingList {
         boolean expired = finding.waiverExpired();
         page.raw(
                         expired
-                                ? "<p class=\"waiver expired\"><strong>Waiver expired</strong> after "
+                                ? "<p class=\"waiver expired\"><strong>Waiver expired.</strong> It was granted until "
                                 : "<p class=\"waiver\">Waived until ")
                 .text(waiver.expires().toString())
                 .raw(" by <bdi>")
@@ -230,7 +244,11 @@ final class FindingList {
                 .raw("</span></p>\n");
     }
 
-    /** @param first whether it is the one that the others are compared with: they tell what is different */
+    /**
+     * Writes one case.
+     *
+     * @param first whether this is the group's first case; later cases show only what differs from it
+     */
     private void one(Cases.Case one, Finding model, boolean first) {
         Finding finding = one.finding();
         page.raw("<div class=\"case\" id=\"f" + one.number() + "\" tabindex=\"-1\">\n<p class=\"where\">");
@@ -238,7 +256,7 @@ final class FindingList {
         page.raw("</p>\n");
         if (one.various()) {
             page.raw(
-                    "<p class=\"soft\">Each with measurements of its own: the JSON report has them all.</p>\n</div>\n");
+                    "<p class=\"soft\">The values differ in each case. See the JSON report for details.</p>\n</div>\n");
             return;
         }
         if (!first && !finding.message().equals(model.message())) {
@@ -246,7 +264,8 @@ final class FindingList {
         }
         boolean full = page.length() < ENOUGH;
         if (finding.failing() && !full) {
-            page.raw("<p class=\"soft\">This page is long enough: the JSON report has the evidence and the fix.</p>\n");
+            page.raw(
+                    "<p class=\"soft\">Details omitted to limit the file size. See the JSON report for the evidence and the fix.</p>\n");
         }
         if (full) {
             details(finding, model, first);
@@ -290,9 +309,10 @@ final class FindingList {
         if (fix || mends) {
             page.raw("<dt>Fix</dt><dd>");
             if (mends) {
-                page.raw("<p><code>holdfast fix --checks ").text(finding.check(), 300);
+                page.raw("<p>To fix this automatically, run <code>holdfast fix --checks ")
+                        .text(finding.check(), 300);
                 page.text(reach, 1000);
-                page.raw("</code> mends it.</p>");
+                page.raw("</code></p>");
             }
             if (fix) {
                 fix(finding);
@@ -302,7 +322,7 @@ final class FindingList {
         page.raw("</dl>\n");
     }
 
-    /** The file comes before the last step, which is the one that puts it into effect. */
+    /** Writes the fix steps. Files come before the last step, which activates them. */
     private void fix(Finding finding) {
         List<String> advice = finding.advice();
         page.raw("<ol>");

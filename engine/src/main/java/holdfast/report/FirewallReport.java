@@ -9,22 +9,22 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The answers of {@code holdfast firewall} as {@code holdfast.firewall/1}. New fields may come, none is renamed; the JSON Schema is
- * {@value #SCHEMA_RESOURCE}.
+ * Renders the output of {@code holdfast firewall} as {@code holdfast.firewall/1}. Fields may be added but are never
+ * renamed. The JSON Schema is {@value #SCHEMA_RESOURCE}.
  */
 public final class FirewallReport {
 
-    /** The schema's name, and the value of the field {@code schema}. */
+    /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.firewall/1";
 
-    /** Where the JSON Schema stands on the class path. */
+    /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/report/firewall-1.schema.json";
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private FirewallReport() {}
 
-    /** The answers to one question, with line breaks and a final line feed. */
+    /** Renders the results of one query, pretty-printed with a trailing newline. */
     public static String can(FirewallPoll.Question question, List<FirewallPoll.Answered> answers) {
         ObjectNode root = MAPPER.createObjectNode();
         root.put("schema", SCHEMA);

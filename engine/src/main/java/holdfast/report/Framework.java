@@ -5,49 +5,48 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A reference of a check, taken apart: who demands it, and where that is written.
+ * A parsed check reference: the source of a requirement and the location within it.
  *
- * @param kind what sort of source it is
- * @param name of the source, such as {@code CIS Debian Linux 12 Benchmark}; of manual pages and the like their
- *     common name
- * @param section where in the source, such as {@code 5.1.20} or {@code User Management, API Tokens}; empty where the
- *     whole source is meant
+ * @param kind the type of source
+ * @param name the source, such as {@code CIS Debian Linux 12 Benchmark}, or a collective name such as for manual pages
+ * @param section the location, such as {@code 5.1.20} or {@code User Management, API Tokens}; empty for the entire
+ *     source
  */
 public record Framework(Kind kind, String name, String section) {
 
-    /** What sort of source a reference leads to, the most formal first. */
+    /** The type of source, most formal first. */
     public enum Kind {
-        /** A catalogue of numbered demands: a benchmark, a hardening guide, a standard. */
+        /** A catalog of numbered controls, such as a benchmark, hardening guide or standard. */
         CONTROLS,
         /** A vendor's guide, by chapter. */
         GUIDE,
-        /** Manual pages, as {@code sshd_config(5)}; all under one name. */
+        /** Manual pages such as {@code sshd_config(5)}, grouped under one name. */
         MANUAL,
-        /** The program's own source: what it really does; all under one name. */
+        /** Proxmox VE source code, grouped under one name. */
         SOURCE,
-        /** A key of holdfast's policy: what the team itself decided; all under one name. */
+        /** holdfast policy keys, grouped under one name. */
         POLICY,
-        /** Anything else; all under one name. */
+        /** Any other source, grouped under one name. */
         OTHER;
 
-        /** As reports spell it. */
+        /** Returns the name used in reports. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** A number of a section: digits, and more after dots. */
+    /** A section number: digits separated by dots. */
     private static final String NUMBER = "\\d+(?:\\.\\d+)*";
 
-    /** {@code CIS Debian Linux 12 Benchmark 5.1.20}: the number that ends it. */
+    /** A trailing section number, as in {@code CIS Debian Linux 12 Benchmark 5.1.20}. */
     private static final Pattern NUMBERED = Pattern.compile("(\\S.*?\\S) (" + NUMBER + ")");
 
-    /** {@code W3C Web Authentication Level 2, 5.1.2: the RP ID is …}: a number after the comma. */
+    /** A section number after a comma, as in {@code W3C Web Authentication Level 2, 5.1.2: the RP ID is …}. */
     private static final Pattern NUMBER_FIRST = Pattern.compile("(\\S[^,]*), (" + NUMBER + "(?:: .*)?)");
 
     private static final Pattern MANUAL_PAGE = Pattern.compile("[A-Za-z0-9_.:+-]+\\(\\d[a-z]*\\).*");
 
-    /** A Debian source package of Proxmox VE, before a path or a remark. */
+    /** A Proxmox VE source package, followed by a path or a comment. */
     private static final Pattern PACKAGE = Pattern.compile("(?:pve|proxmox|libpve|qemu)-[a-z0-9-]+[ :].*");
 
     private static final Pattern KEY = Pattern.compile("policy (\\S.*)");
@@ -57,7 +56,7 @@ public record Framework(Kind kind, String name, String section) {
 
     private static final Pattern BOOK = Pattern.compile("\\S.*(?:Guide|Manual|Handbook|Documentation)");
 
-    /** Takes a reference apart; whatever it is, it has a name. */
+    /** Parses a reference. The result always has a name. */
     public static Framework of(String reference) {
         String text = reference.strip();
         if (text.indexOf('\n') >= 0 || text.isEmpty()) {
@@ -67,11 +66,11 @@ public record Framework(Kind kind, String name, String section) {
             return new Framework(Kind.MANUAL, "Manual pages", text);
         }
         if (PACKAGE.matcher(text).matches()) {
-            return new Framework(Kind.SOURCE, "Proxmox VE's source", text);
+            return new Framework(Kind.SOURCE, "Proxmox VE source code", text);
         }
         Matcher key = KEY.matcher(text);
         if (key.matches()) {
-            return new Framework(Kind.POLICY, "The policy", key.group(1));
+            return new Framework(Kind.POLICY, "Policy settings", key.group(1));
         }
         Matcher number = NUMBER_FIRST.matcher(text);
         if (number.matches()) {
@@ -82,7 +81,7 @@ public record Framework(Kind kind, String name, String section) {
             return new Framework(Kind.GUIDE, chapter.group(1), chapter.group(2));
         }
         Matcher numbered = NUMBERED.matcher(text);
-        // "Debian 12" is a name; a section of one number stands behind a word that makes it one.
+        // "Debian 12" is a name. A single number is a section only after a word such as "Benchmark" or "Guide".
         if (numbered.matches()
                 && (numbered.group(2).contains(".")
                         || BOOK.matcher(numbered.group(1)).matches()
@@ -94,7 +93,7 @@ public record Framework(Kind kind, String name, String section) {
                 : new Framework(Kind.OTHER, "Other sources", text);
     }
 
-    /** Compares sections as a person reads them: 5.2 before 5.10, numbers before words. */
+    /** Compares sections in natural order: 5.2 before 5.10, and numbers before words. */
     public static int compareSections(String one, String other) {
         String[] left = one.split("(?<=\\d)(?=\\D)|(?<=\\D)(?=\\d)", -1);
         String[] right = other.split("(?<=\\d)(?=\\D)|(?<=\\D)(?=\\d)", -1);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What benchmarks and handbooks demand, section by section, with what came out of it. */
+/** Writes the check results by framework and section. */
 final class FrameworkTables {
 
     private final Html page;
@@ -19,11 +19,11 @@ final class FrameworkTables {
         this.known = known;
     }
 
-    /** Where a framework demands what, and which checks ask it. */
+    /** A framework section and the checks that cover it. */
     private record Demand(String section, Map<String, Cases.OfCheck> checks) {}
 
     void write() {
-        page.section("frameworks", "By framework");
+        page.section("frameworks", "Results by framework");
         Map<String, Cases.OfCheck> asked = new LinkedHashMap<>();
         cases.checks().forEach(check -> asked.put(check.id(), check));
         Map<Framework.Kind, Map<String, Map<String, Demand>>> kinds = new TreeMap<>();
@@ -42,10 +42,10 @@ final class FrameworkTables {
             }
         }
         if (kinds.isEmpty()) {
-            page.raw("<p>No check of this run names its source.</p>\n");
+            page.raw("<p>None of the checks in this run refer to a framework.</p>\n");
         } else {
-            page.raw("<p>What the checks' sources demand, and what came out of it. A framework's demands that no check"
-                    + " asks are not listed: this is no certificate.</p>\n");
+            page.raw(
+                    "<p>Results are grouped by the source of each requirement. Requirements that no check covers are not listed, so this report does not certify compliance.</p>\n");
         }
         kinds.values().forEach(names -> names.forEach(this::framework));
         page.raw("</section>\n");
@@ -58,7 +58,7 @@ final class FrameworkTables {
                 .text(name)
                 .raw("</h3> <span class=\"soft\">")
                 .text(Html.format(
-                        "%s, %,d of %s without a failure",
+                        "%s, %,d of %s without failures",
                         HtmlReport.count(sections.size(), "section"),
                         all.values().stream()
                                 .filter(check -> check.count(Finding.Status.FAIL) == 0)
@@ -77,7 +77,7 @@ final class FrameworkTables {
                 if (first) {
                     page.raw("<th scope=\"rowgroup\" rowspan=\""
                                     + demand.checks().size() + "\">")
-                            .text(demand.section().isEmpty() ? "the whole" : demand.section())
+                            .text(demand.section().isEmpty() ? "General" : demand.section())
                             .raw("</th>");
                 }
                 first = false;

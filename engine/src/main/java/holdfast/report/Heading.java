@@ -3,13 +3,13 @@ package holdfast.report;
 import java.util.Optional;
 
 /**
- * What a report for people is called.
+ * The heading of a human-readable report.
  *
- * @param title such as {@code Hardening, fourth quarter}
- * @param organisation whose report it is
+ * @param title for example {@code Hardening, fourth quarter}
+ * @param organisation the organization that issues the report
  */
 public record Heading(Optional<String> title, Optional<String> organisation) {
 
-    /** It has no name of its own. */
+    /** No title and no organization. */
     public static final Heading NONE = new Heading(Optional.empty(), Optional.empty());
 }

@@ -14,31 +14,33 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Every node and every check as one table of small cells, each a link to its finding; of many nodes what is well is
- * none, and the script leads to it. A cluster's finding is shown for
- * every member. Few nodes are columns, as on the screen; many are rows.
+ * A table with one small cell per node and check, each linked to its finding. With many nodes, passed cells have no
+ * link and the script handles the click. A cluster finding is shown for every member. A few nodes are shown as columns,
+ * as in the terminal; many are shown as rows.
  */
 final class HeatMap {
 
-    /** How many nodes are columns. */
+    /** The maximum number of nodes shown as columns. */
     private static final int COLUMNS = 24;
 
-    /** Of more nodes a browser takes seconds to leave out what is well. */
+    /** Above this number of nodes, a browser needs seconds to hide the passed results. */
     private static final int LARGE = 500;
 
     private final Html page;
     private final Run run;
     private final Cases cases;
 
-    /** The checks with a finding, by area, what fails first. */
+    /** The checks that have a finding, by area, failures first. */
     private final Map<String, List<Column>> areas = new LinkedHashMap<>();
 
-    /** For each node the findings of its own and of its cluster, by check. */
+    /** For each node, its own findings and those of its cluster, by check. */
     private final List<Map<String, Finding>> found = new ArrayList<>();
 
     /**
-     * @param number the place in {@link Cases#checks}, or -1 where only nodes that did not answer were asked
-     * @param severity how much a failure matters
+     * A check in the map.
+     *
+     * @param number the index in {@link Cases#checks}, or -1 if the check was selected only for unreachable nodes
+     * @param severity the severity of a failure
      */
     private record Column(String check, String title, int number, Severity severity) {}
 
@@ -61,7 +63,7 @@ final class HeatMap {
         }
         Map<String, Integer> numbers = new HashMap<>();
         cases.checks().forEach(check -> numbers.put(check.id(), numbers.size()));
-        // What fails comes first, area by area: a reader should not have to look for it.
+        // Within and across areas, put failures first so that they are easy to find.
         Map<String, Integer> worst = new HashMap<>();
         found.forEach(byCheck -> byCheck.forEach((check, finding) -> worst.merge(check, rank(finding), Math::max)));
         Map<String, Integer> worstOf = new HashMap<>();
@@ -85,7 +87,7 @@ final class HeatMap {
         }
     }
 
-    /** 0 where nothing is wrong, 1 where something is not known or accepted, then by severity. */
+    /** Returns 0 for passed or skipped, 1 for unknown or waived, and higher values for failures by severity. */
     private static int rank(Finding finding) {
         return switch (finding.status()) {
             case FAIL ->
@@ -107,7 +109,7 @@ final class HeatMap {
                 .orElse("");
     }
 
-    /** The part of a check's id before the dot. */
+    /** Returns the part of a check id before the dot. */
     static String area(String check) {
         int dot = check.indexOf('.');
         return dot < 0 ? check : check.substring(0, dot);
@@ -117,7 +119,7 @@ final class HeatMap {
         return List.copyOf(areas.keySet());
     }
 
-    /** Whether a reader sees first what is not well: with few nodes there is room for all, with very many it takes long. */
+    /** Whether passed results are initially hidden. A few nodes fit in full, and filtering very many is slow. */
     boolean beginsNarrow() {
         return run.nodes().size() > COLUMNS && run.nodes().size() <= LARGE;
     }
@@ -132,7 +134,7 @@ final class HeatMap {
         }
         legend(Finding.Status.UNKNOWN, "u", "unknown");
         legend(Finding.Status.WAIVED, "w", "waived");
-        legend(Finding.Status.SKIP, "s", "does not apply");
+        legend(Finding.Status.SKIP, "s", "not applicable");
         page.raw("</p>\n");
         if (areas.isEmpty()) {
             page.raw("<p>This run has no findings.</p>\n</section>\n");
@@ -191,7 +193,7 @@ final class HeatMap {
     }
 
     private void nodesAsRows() {
-        // It gives the columns their widths, and nothing else.
+        // This row only sets the column widths.
         page.raw("<thead><tr class=\"ruler\" aria-hidden=\"true\"><td>");
         areas.values().stream().flatMap(List::stream).forEach(column -> page.raw("<td>"));
         page.raw("\n<tr class=\"areas\"><td>");
@@ -209,7 +211,7 @@ final class HeatMap {
             name(column, "");
             page.raw("</span>");
         }
-        page.raw("\n<tr class=\"sums\"><th scope=\"row\">failing");
+        page.raw("\n<tr class=\"sums\"><th scope=\"row\">Failures");
         for (Column column : all) {
             long fails = found.stream()
                     .map(byCheck -> byCheck.get(column.check()))
@@ -218,7 +220,7 @@ final class HeatMap {
             page.raw("<td>" + (fails == 0 ? "" : Long.toString(fails)));
         }
         page.raw("</thead>\n<tbody>\n");
-        // The worst first: nobody reads hundreds of rows to find them.
+        // Put the worst nodes first so that they are not lost among hundreds of rows.
         List<Integer> order = IntStream.range(0, run.nodes().size())
                 .boxed()
                 .sorted(Comparator.comparingLong((Integer node) -> -weight(node)))
@@ -233,14 +235,18 @@ final class HeatMap {
         page.raw("</tbody>\n");
     }
 
-    /** One failure of a severity counts more than all that a node can have of the next one. */
+    /** Returns the sort weight of a node. One failure outweighs any number of failures of a lower severity. */
     private long weight(int node) {
         return found.get(node).values().stream()
                 .mapToLong(finding -> (1L << (10 * rank(finding))) - 1)
                 .sum();
     }
 
-    /** @param title what the check wants; empty where there is no room for it */
+    /**
+     * Writes the name of a check.
+     *
+     * @param title the check's title; empty if there is no room for it
+     */
     private void name(Column column, String title) {
         String id = column.check();
         String text = title.isEmpty() ? id.substring(Math.min(id.length(), area(id).length() + 1)) : id;
@@ -255,9 +261,9 @@ final class HeatMap {
     }
 
     /**
-     * As short as HTML allows: there may be a hundred thousand.
+     * Writes a cell with minimal markup, because there can be 100,000 of them.
      *
-     * @param links whether what is well is a link too; a page of so many links is slow to open and to walk through
+     * @param links whether passed cells are links too; that many links make a page slow to open and to navigate
      */
     private void cell(int node, String check, boolean links) {
         Finding finding = found.get(node).get(check);

@@ -14,19 +14,20 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * A page that needs nothing but itself. Text gets in by {@link #text} alone, cleaned and escaped, and the page allows no
- * script and no style but its own two, by their digests: what a node prints stays text, even if the escaping failed.
+ * Builds a self-contained HTML page. All text goes through {@link #text}, which sanitizes and escapes it. The content
+ * security policy allows only the page's own script and style sheet, by digest, so node output cannot run even if the
+ * escaping fails.
  *
- * <p>FreeMarker is kept for what may land on nodes; a table needs neither it nor its rules.
+ * <p>FreeMarker is reserved for files written to nodes; a table does not need it.
  */
 final class Html {
 
-    /** How many characters of one text are shown at most. */
+    /** The default maximum length of a text. */
     static final int LONGEST = 4000;
 
     private final StringBuilder page = new StringBuilder();
 
-    /** Begins a page with style sheets and a script, all of them resources beside this class. */
+    /** Starts a page. The style sheets and the script are resources in this package. */
     Html(String title, List<String> styles, String script) {
         String css = styles.stream().map(Html::resource).collect(Collectors.joining());
         String javascript = resource(script);
@@ -42,54 +43,56 @@ final class Html {
 
     private final String script;
 
-    /** Markup of ours; never anything that a node, an inventory or a person said. */
+    /** Appends trusted markup. Never pass text from a node, an inventory or a user. */
     Html raw(String markup) {
         page.append(markup);
         return this;
     }
 
-    /** Text of whatever origin, in an element or in a double-quoted attribute. */
+    /** Appends untrusted text to an element or a double-quoted attribute. */
     Html text(String text) {
         return text(text, LONGEST);
     }
 
-    /** As {@link #text(String)}, at most {@code limit} characters of it. */
+    /** Like {@link #text(String)}, truncated to {@code limit} characters. */
     Html text(String text, int limit) {
         return escaped(Clean.line(text, limit));
     }
 
     /**
-     * Text of several lines: line feeds and tabs stay; at most {@code limit} characters of it. Behind {@code <pre>} write
-     * a line feed first: a parser drops the one that follows at once.
+     * Appends up to {@code limit} characters of multi-line text, preserving newlines and tabs. Write a newline after
+     * {@code
+     *
+     * <pre>} first, because parsers drop the first one.
      */
     Html block(String text, int limit) {
-        // What is cut off is not cleaned first: it may be much.
+        // Truncate before sanitizing, because the text may be large.
         boolean cut = text.length() > limit;
         boolean between = cut && limit > 0 && Character.isHighSurrogate(text.charAt(limit - 1));
         String some = cut ? text.substring(0, between ? limit - 1 : limit) : text;
         return escaped(Clean.block(some) + (cut ? "…" : ""));
     }
 
-    /** Begins a section, which somebody ends. */
+    /** Opens a section. The caller closes it. */
     void section(String id, String title) {
         raw("<section id=\"" + id + "\" aria-labelledby=\"" + id + "-h\">\n<h2 id=\"" + id + "-h\" tabindex=\"-1\">"
                 + title + "</h2>\n");
     }
 
-    /** Begins a table that scrolls inside its own box, by the keyboard too. */
+    /** Opens a table in its own keyboard-scrollable box. */
     void table(String name) {
         raw("<div class=\"scroll\" role=\"region\" tabindex=\"0\" aria-label=\"")
                 .text(name, 200)
                 .raw("\"><table>\n");
     }
 
-    /** As {@link String#format}, the same wherever the page is made. */
+    /** Like {@link String#format}, but independent of the locale. */
     @FormatMethod
     static String format(String format, Object... args) {
         return String.format(Locale.ROOT, format, args);
     }
 
-    /** How many characters the page has so far. */
+    /** Returns the current length of the page. */
     int length() {
         return page.length();
     }
@@ -109,7 +112,7 @@ final class Html {
         return this;
     }
 
-    /** The page with its end. */
+    /** Returns the complete page. */
     String finished() {
         return page + "<script>" + script + "</script>\n</body>\n</html>\n";
     }
@@ -117,7 +120,7 @@ final class Html {
     private static String resource(String name) {
         try (InputStream in = Html.class.getResourceAsStream(name)) {
             if (in == null) {
-                throw new IllegalStateException(name + " is not in this program");
+                throw new IllegalStateException(name + " is missing from the class path");
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

@@ -17,12 +17,11 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
 /**
- * A run as JUnit's XML, as Ant, Surefire, Jenkins and GitLab understand it: a suite per node and per cluster, a case per
- * check. What fails is a failure, what could not be told is an error, what does not apply and what somebody has accepted
- * is skipped.
+ * Renders a run as JUnit XML for Ant, Surefire, Jenkins and GitLab: one suite per node or cluster and one test case per
+ * check. A failed check is a failure, an unknown result is an error, and a skipped or waived check is skipped.
  *
- * <p>All text goes through {@link Clean}, which leaves no character that XML 1.0 does not allow (section 2.2): controls,
- * lone surrogates and noncharacters are written as escapes that can be read.
+ * <p>All text goes through {@link Clean}, which escapes every character that XML 1.0 forbids (section 2.2): control
+ * characters, lone surrogates and noncharacters.
  */
 final class JunitReport {
 
@@ -37,17 +36,16 @@ final class JunitReport {
     static String render(Reported reported) {
         StringWriter text = new StringWriter();
         try {
-            // The JDK's own, whatever else is on the class path: the same run is the same bytes.
+            // Use the JDK's implementation regardless of the class path, so that the output is reproducible.
             XMLStreamWriter xml = XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(text);
             new JunitReport(xml).document(reported.run());
             xml.close();
         } catch (XMLStreamException e) {
-            throw new IllegalStateException("XML into memory failed", e);
+            throw new IllegalStateException("failed to generate XML", e);
         }
         return text.toString();
     }
 
-    /** A case of a suite. */
     private record Case(String name, Outcome outcome, String type, String message, String body) {}
 
     private enum Outcome {
@@ -61,7 +59,7 @@ final class JunitReport {
         }
     }
 
-    /** The suite and the class of its cases have one name: Surefire makes a second suite of a class by another one. */
+    /** A test suite. Its name is also the class name of its cases; otherwise Surefire would create a second suite. */
     private record Suite(String name, String host, long millis, List<Case> cases) {
         long count(Outcome outcome) {
             return cases.stream().filter(one -> one.outcome() == outcome).count();
@@ -128,7 +126,7 @@ final class JunitReport {
         }
         attribute("classname", suite.name());
         attribute("name", one.name());
-        // A node's checks are read by one command: a check has no time of its own.
+        // One command collects the data for all checks, so a check has no duration of its own.
         attribute("time", seconds(0));
         if (one.outcome() == Outcome.PASSED) {
             return;
@@ -163,7 +161,7 @@ final class JunitReport {
     private static Suite suite(Scope subject) {
         List<Case> cases = new ArrayList<>();
         if (subject.findings().isEmpty()) {
-            // Without checks nothing would say that the node was never read.
+            // Without this case, nothing would show that the node was not read.
             subject.trouble()
                     .ifPresent(trouble -> cases.add(new Case(
                             "visit", Outcome.ERROR, trouble.phase().label(), trouble.message(), trouble.message())));
@@ -176,7 +174,10 @@ final class JunitReport {
                 cases);
     }
 
-    /** Jenkins takes all up to the last dot for a package: nodes and clusters are the packages, each name is a class. */
+    /**
+     * Jenkins treats everything before the last dot as the package, so nodes and clusters are packages and each name is
+     * a class.
+     */
     private static String className(Scope subject) {
         return "%ss.%s".formatted(subject.scope(), subject.label().replace('.', '_'));
     }
@@ -194,17 +195,17 @@ final class JunitReport {
             case UNKNOWN ->
                 new Case(finding.check(), Outcome.ERROR, "unknown", "unknown: " + finding.message(), body(finding));
             case SKIP ->
-                new Case(finding.check(), Outcome.SKIPPED, "", "does not apply: " + finding.message(), body(finding));
+                new Case(finding.check(), Outcome.SKIPPED, "", "not applicable: " + finding.message(), body(finding));
             case WAIVED ->
                 new Case(
                         finding.check(),
                         Outcome.SKIPPED,
                         "",
-                        "%sit fails (%s): %s"
+                        "%sfailed (%s): %s"
                                 .formatted(
                                         finding.waiver()
                                                 .map(JunitReport::accepted)
-                                                .orElse("accepted; "),
+                                                .orElse("waived; "),
                                         finding.severity().label(),
                                         finding.message()),
                         body(finding));
@@ -212,11 +213,11 @@ final class JunitReport {
     }
 
     private static String expired(Waiver waiver) {
-        return "its waiver by %s expired after %s (%s): ".formatted(waiver.owner(), waiver.expires(), waiver.reason());
+        return "waiver by %s expired after %s (%s): ".formatted(waiver.owner(), waiver.expires(), waiver.reason());
     }
 
     private static String accepted(Waiver waiver) {
-        return "accepted by %s until %s (%s); ".formatted(waiver.owner(), waiver.expires(), waiver.reason());
+        return "waived by %s until %s (%s); ".formatted(waiver.owner(), waiver.expires(), waiver.reason());
     }
 
     private static String body(Finding finding) {
@@ -233,10 +234,10 @@ final class JunitReport {
                 .ifPresent(waiver -> lines.add(
                         "waiver: by %s until %s: %s".formatted(waiver.owner(), waiver.expires(), waiver.reason())));
         lines.addAll(listed("evidence:", finding.evidence()));
-        lines.addAll(listed("what mends it:", finding.advice()));
+        lines.addAll(listed("how to fix:", finding.advice()));
         Optional.of(finding.fixable())
                 .filter(fixable -> fixable)
-                .ifPresent(fixable -> lines.add("holdfast fix can mend it"));
+                .ifPresent(fixable -> lines.add("fixable with holdfast fix"));
         return "\n" + String.join("\n", lines) + "\n";
     }
 
@@ -247,7 +248,7 @@ final class JunitReport {
                         .toList();
     }
 
-    /** A difference between inventory and clusters fails a run as a check does. */
+    /** A mismatch between the inventory and cluster membership fails the run, like a failed check. */
     private static Suite inventory(Comparison found) {
         List<Case> cases = new ArrayList<>();
         found.missing()
@@ -255,8 +256,8 @@ final class JunitReport {
                         "%s of %s".formatted(member.member(), member.cluster()),
                         Outcome.FAILURE,
                         "not-in-inventory",
-                        "%s is a member of %s and not in the inventory".formatted(member.member(), member.cluster()),
-                        "\naddresses: %s\ntold by: %s\n"
+                        "%s is a member of %s but is not in the inventory".formatted(member.member(), member.cluster()),
+                        "\naddresses: %s\nreported by: %s\n"
                                 .formatted(
                                         String.join(", ", member.addresses()), String.join(", ", member.toldBy())))));
         found.strangers()

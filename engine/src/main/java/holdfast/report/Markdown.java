@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The Markdown that the pages of checks are written in, as HTML: paragraphs, headings, lists of one level, blocks of
- * code between fences, {@code code} and strong words. All else, links and HTML among it, stays the text that it is.
+ * Converts the Markdown subset used in check pages to HTML: paragraphs, headings, flat lists, fenced code blocks,
+ * inline code and bold text. Everything else, including links and HTML, is shown as plain text.
  */
 final class Markdown {
 
@@ -21,7 +21,7 @@ final class Markdown {
     private final String heading;
     private final List<String> paragraph = new ArrayList<>();
 
-    /** The list that is open: {@code ul} or {@code ol}, or empty. */
+    /** The currently open list: {@code ul}, {@code ol} or empty. */
     private String list = "";
 
     private Markdown(Html page, int level) {
@@ -30,9 +30,9 @@ final class Markdown {
     }
 
     /**
-     * Writes it into a page.
+     * Appends the converted text to a page.
      *
-     * @param level of its headings, 1 to 6, whatever theirs is in the text
+     * @param level the level for all headings, 1 to 6, regardless of their level in the text
      */
     static void write(Html page, String text, int level) {
         Markdown markdown = new Markdown(page, level);

@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A run as GitHub Flavored Markdown, for the comment of a merge request or a page of a wiki: the sums, what changed, what
- * fails, what could not be told, the waivers. It is short enough for a comment on GitHub; what does not fit is counted.
+ * Renders a run as GitHub Flavored Markdown for a merge request comment or a wiki page: totals, changes, failures,
+ * unknown results and waivers. The output fits in a GitHub comment; omitted rows are counted.
  */
 final class MarkdownReport {
 
-    /** A comment on GitHub has at most 65,536 characters; the rest is for the words around. */
+    /** GitHub limits a comment to 65,536 characters. The remainder is left for surrounding text. */
     static final int LONGEST = 65_000;
 
-    /** What each section may take while others wait: the last ones shall not be crowded out. */
+    /** The space reserved for later sections so that they are not crowded out. */
     private static final int RESERVE = 2_000;
 
     private static final int CELL = 300;
@@ -53,14 +53,16 @@ final class MarkdownReport {
     private void summary() {
         Counts counts = run.counts();
         String verdict = counts.of(Finding.Status.FAIL) > 0
-                ? Plural.count(counts.of(Finding.Status.FAIL), "check fails", "checks fail")
+                ? Plural.count(counts.of(Finding.Status.FAIL), "check failed", "checks failed")
                 : counts.of(Finding.Status.UNKNOWN) > 0 || counts.unreachable() > 0
-                        ? "not everything could be told"
-                        : "all is as the policy wants it";
+                        ? "some results are unknown"
+                        : counts.of(Finding.Status.WAIVED) > 0
+                                ? "no open failures; %d waived".formatted(counts.of(Finding.Status.WAIVED))
+                                : "all applicable checks passed";
         out.append("## holdfast: ").append(verdict).append("\n\n");
         out.append("Run ")
                 .append(code(run.id()))
-                .append(" of ")
+                .append(" from ")
                 .append(Rfc3339.of(run.startedAt()))
                 .append(", policy ")
                 .append(code(run.context()
@@ -68,7 +70,7 @@ final class MarkdownReport {
                         .substring(0, Math.min(12, run.context().policyDigest().length()))))
                 .append(".\n\n");
         header("", "");
-        row("nodes", "%d, of which %d could not be read".formatted(counts.nodes(), unreadCount()));
+        row("nodes", "%d (%d could not be checked)".formatted(counts.nodes(), unreadCount()));
         row(
                 "fail",
                 "%d (%s)"
@@ -79,14 +81,14 @@ final class MarkdownReport {
                                         .collect(Collectors.joining(", "))));
         row(
                 "waived",
-                "%d; before waivers %d fail; %s"
+                "%d; %d failed before waivers; %s"
                         .formatted(
                                 counts.of(Finding.Status.WAIVED),
                                 counts.beforeWaivers(),
                                 Plural.count(counts.expired(), "waiver has expired", "waivers have expired")));
         row("unknown", Integer.toString(counts.of(Finding.Status.UNKNOWN)));
         row("pass", Integer.toString(counts.of(Finding.Status.PASS)));
-        row("does not apply", Integer.toString(counts.of(Finding.Status.SKIP)));
+        row("not applicable", Integer.toString(counts.of(Finding.Status.SKIP)));
         out.append('\n');
     }
 
@@ -99,15 +101,15 @@ final class MarkdownReport {
     }
 
     private void drift(Drift drift) {
-        String since = "run %s of %s"
+        String since = "run %s from %s"
                 .formatted(code(drift.since().run()), Rfc3339.of(drift.since().at()));
         if (!drift.any()) {
-            out.append("### What changed\n\nNothing since ").append(since).append(".\n\n");
+            out.append("### Changes\n\nNo changes since ").append(since).append(".\n\n");
         } else {
             section(
-                    "What changed",
+                    "Changes",
                     "Since %s.".formatted(since),
-                    List.of("what", "where", "check", "message"),
+                    List.of("change", "target", "check", "message"),
                     drift.differences().stream()
                             .map(difference -> List.of(
                                     difference.kind().words(),
@@ -134,7 +136,7 @@ final class MarkdownReport {
         subjects.forEach(subject -> subject.trouble()
                 .ifPresent(trouble ->
                         rows.add(List.of(code(subject.label()), trouble.phase().label(), text(trouble.message())))));
-        section("Nodes that could not be read", "", List.of("node", "phase", "message"), rows, LONGEST / 8);
+        section("Nodes that could not be checked", "", List.of("node", "phase", "message"), rows, LONGEST / 8);
     }
 
     private void discovery(Comparison found) {
@@ -145,13 +147,13 @@ final class MarkdownReport {
         found.strangers()
                 .forEach(stranger -> rows.add(
                         List.of(code(stranger.host()), stranger.reason().label(), text(stranger.message()))));
-        found.unknown().forEach(host -> rows.add(List.of(code(host.host()), "could not be told", text(host.why()))));
-        section("The inventory against the clusters", "", List.of("node", "what", "message"), rows, LONGEST / 8);
+        found.unknown().forEach(host -> rows.add(List.of(code(host.host()), "unknown", text(host.why()))));
+        section("Inventory and cluster membership", "", List.of("node", "problem", "message"), rows, LONGEST / 8);
     }
 
     private void waivers() {
         section(
-                "Waivers that need somebody",
+                "Waivers that need attention",
                 "",
                 List.of("waiver", "owner", "until", "state", "message"),
                 run.waivers().stream()
@@ -164,7 +166,7 @@ final class MarkdownReport {
                                                         ", ", review.waiver().nodes()))),
                                 text(review.waiver().owner()),
                                 review.waiver().expires().toString(),
-                                review.state().label(),
+                                review.state().displayName(),
                                 text(review.message())))
                         .toList(),
                 LONGEST / 8);
@@ -174,9 +176,9 @@ final class MarkdownReport {
         List<Row> rows = rows(subjects, Finding.Status.FAIL);
         rows.sort(Comparator.comparing((Row row) -> row.finding().severity()).reversed());
         section(
-                "What fails",
+                "Failures",
                 "",
-                List.of("severity", "where", "check", "message", "expected", "actual"),
+                List.of("severity", "target", "check", "message", "expected", "actual"),
                 rows.stream()
                         .map(row -> List.of(
                                 row.finding().severity().label(),
@@ -184,7 +186,7 @@ final class MarkdownReport {
                                 code(row.finding().check()),
                                 text(row.finding()
                                                 .waiver()
-                                                .map(waiver -> "its waiver by %s expired after %s: "
+                                                .map(waiver -> "waiver by %s expired after %s: "
                                                         .formatted(waiver.owner(), waiver.expires()))
                                                 .orElse("")
                                         + row.finding().message()),
@@ -196,11 +198,11 @@ final class MarkdownReport {
 
     private void unknown(List<Scope> subjects) {
         section(
-                "What could not be told",
+                "Unknown results",
                 "",
-                List.of("where", "check", "message"),
+                List.of("target", "check", "message"),
                 rows(subjects, Finding.Status.UNKNOWN).stream()
-                        // A node that could not be read has said so above, once for all its checks.
+                        // Unreachable nodes are already listed above, once for all their checks.
                         .filter(row -> row.subject().trouble().isEmpty())
                         .map(row -> List.of(
                                 where(row.subject()),
@@ -212,9 +214,9 @@ final class MarkdownReport {
 
     private void accepted(List<Scope> subjects) {
         section(
-                "What is accepted",
-                "It fails all the same.",
-                List.of("severity", "where", "check", "message", "accepted by", "until", "reason"),
+                "Waived findings",
+                "These checks did not pass, but are covered by a waiver.",
+                List.of("severity", "target", "check", "message", "waived by", "until", "reason"),
                 rows(subjects, Finding.Status.WAIVED).stream()
                         .map(row -> List.of(
                                 row.finding().severity().label(),
@@ -248,9 +250,9 @@ final class MarkdownReport {
     }
 
     /**
-     * A heading and a table, nothing where there are no rows; rows that do not fit are counted below it.
+     * Writes a heading and a table, or nothing if there are no rows. Rows that do not fit are counted below the table.
      *
-     * @param most how many characters its rows may take
+     * @param most the maximum number of characters for the rows
      */
     private void section(String title, String words, List<String> columns, List<List<String>> rows, int most) {
         if (rows.isEmpty()) {
@@ -280,7 +282,7 @@ final class MarkdownReport {
             out.append(shown == 0 ? "" : "\n")
                     .append(rows.size() - shown)
                     .append(shown == 0 ? "" : " more")
-                    .append(" left out here for length; the other formats of the report have them.\n");
+                    .append(" omitted to limit the length; see another report format for the full list.\n");
         }
         out.append('\n');
     }

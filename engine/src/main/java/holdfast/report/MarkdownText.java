@@ -4,17 +4,17 @@ import holdfast.text.Clean;
 import java.util.regex.Pattern;
 
 /**
- * What others said, as Markdown that shows it and does nothing else.
+ * Renders untrusted text as inert Markdown.
  *
- * <p>GitHub and GitLab look for mentions, issue numbers, addresses and commits in the text after Markdown is done:
- * backslashes do not keep {@code @team} from being told. They leave code alone, so text that is more than plain words is
- * shown as code.
+ * <p>GitHub and GitLab look for mentions, issue numbers, URLs and commit hashes after rendering, so backslashes do not
+ * stop {@code @team} from being notified. They ignore code spans, so anything other than plain words is rendered as
+ * code.
  */
 final class MarkdownText {
 
     /**
-     * Words and small numbers, which mean nothing to anybody: a colon has a space behind it, and no number is long
-     * enough for a commit's.
+     * Words and short numbers with no special meaning: a colon is followed by a space, and no number is long enough to
+     * be a commit hash.
      */
     private static final Pattern WORDS =
             Pattern.compile("%1$s( %1$s){0,60}[.]?".formatted("\\(?([A-Za-z][a-z']*|[A-Z]{2,5}|[0-9]{1,6})\\)?[,;:]?"));
@@ -23,7 +23,7 @@ final class MarkdownText {
 
     private MarkdownText() {}
 
-    /** Inside a table's cell or a line of text: as it is where it is plain words, else as code. */
+    /** Renders text for a table cell or a line: unchanged if it is plain words, otherwise as code. */
     static String inline(String said, int limit) {
         String clean = Clean.line(said, limit).strip();
         if (clean.isEmpty()) {
@@ -32,16 +32,17 @@ final class MarkdownText {
         return WORDS.matcher(clean).matches() ? clean : code(clean);
     }
 
-    /** As code, whatever it is; also inside a table's cell. */
+    /** Renders text as a code span that is also safe in a table cell. */
     static String code(String said, int limit) {
         String clean = Clean.line(said, limit).strip();
         return clean.isEmpty() ? "" : code(clean);
     }
 
     /**
-     * CommonMark 0.31.2, section 6.1: a run of backticks that is not in the text, and a space where it begins or ends with
-     * one. In a table GFM splits cells first and takes a bar with a backslash for a bar; where the text has a backslash
-     * before it already, implementations differ, and a broken bar stands for it.
+     * Follows CommonMark 0.31.2, section 6.1: delimits the text with a run of backticks that it does not contain,
+     * padded with spaces if it starts or ends with a backtick. GFM splits table cells first and treats an escaped pipe
+     * as a pipe. Implementations differ if the text already has a backslash before a pipe, so that pipe is replaced by
+     * a broken bar.
      */
     private static String code(String clean) {
         int longest = 0;
@@ -57,8 +58,8 @@ final class MarkdownText {
     }
 
     /**
-     * With backslashes before all that CommonMark gives a meaning (section 2.4), for readers that know no mentions. The
-     * text is one line and stays one; an underscore between letters or digits has no meaning and stays as it is.
+     * Escapes every character that is special in CommonMark (section 2.4), for renderers without mentions. The text
+     * stays on one line. An underscore between letters or digits is not special and is left as is.
      */
     static String escaped(String line) {
         StringBuilder out = new StringBuilder(line.length() + 8);
@@ -77,7 +78,7 @@ final class MarkdownText {
         return at >= 0 && at < line.length() && Character.isLetterOrDigit(line.charAt(at));
     }
 
-    /** Whether all before is digits: the beginning of a numbered list. */
+    /** Whether only digits precede the position, which would start a numbered list. */
     private static boolean number(String line, int at) {
         return at > 0 && at <= 9 && line.substring(0, at).chars().allMatch(c -> c >= '0' && c <= '9');
     }

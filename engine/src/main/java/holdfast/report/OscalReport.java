@@ -21,19 +21,19 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A run as OSCAL assessment results (NIST, model version 1.1.2, JSON). Every check is an objective with a finding that
- * says whether it is satisfied; what passes or does not apply is one observation per check with all its subjects, and
- * what fails, is waived or could not be told is an observation of its own. A failure is a risk: {@code open}, or
- * {@code deviation-approved} where somebody has accepted it, which leaves the objective unsatisfied.
+ * Renders a run as OSCAL assessment results (NIST, model version 1.1.2, JSON). Each check is an objective with a
+ * finding that states whether it is satisfied. Passed and skipped results form one observation per check; each failed,
+ * waived or unknown result is a separate observation. A failure is a risk with status {@code open}, or
+ * {@code deviation-approved} if it is waived, which still leaves the objective unsatisfied.
  *
- * <p>UUIDs are made from names: the same run is the same bytes, and a node has the same one in every run.
+ * <p>UUIDs are name-based, so the output is reproducible and a node has the same UUID in every run.
  */
 final class OscalReport {
 
-    /** The version of OSCAL's models. */
+    /** The OSCAL model version. */
     static final String VERSION = "1.1.2";
 
-    /** Of the properties that are ours. */
+    /** The namespace of holdfast's properties. */
     private static final String NAMESPACE = "urn:holdfast:oscal";
 
     private static final int LONGEST = 4000;
@@ -60,7 +60,7 @@ final class OscalReport {
                 + "\n";
     }
 
-    /** What one check came to at one subject. */
+    /** The result of one check on one node or cluster. */
     private record Told(Scope subject, Finding finding) {}
 
     private ObjectNode document() {
@@ -72,7 +72,7 @@ final class OscalReport {
         ObjectNode imported = results.putObject("import-ap");
         imported.put("href", "#" + plan);
         imported.put(
-                "remarks", "There is no OSCAL assessment plan: holdfast's policy and selection of nodes stand for it.");
+                "remarks", "There is no OSCAL assessment plan. The holdfast policy and node selection take its place.");
         Map<String, List<Told>> checks = checks();
         if (!checks.isEmpty()) {
             ArrayNode objectives = results.putObject("local-definitions").putArray("objectives-and-methods");
@@ -82,15 +82,15 @@ final class OscalReport {
         ObjectNode resource =
                 results.putObject("back-matter").putArray("resources").addObject();
         resource.put("uuid", plan);
-        resource.put("title", "What was to be assessed");
+        resource.put("title", "Assessment scope");
         resource.put(
                 "description",
-                "Policy %s (SHA-256 of the merged policies); inventory %s; limited to %s."
+                "Policy: %s (SHA-256 of the merged policies); inventory: %s; scope: %s."
                         .formatted(
                                 markup(run.context().policyDigest()),
                                 markup(String.join(", ", run.context().inventory())),
                                 run.context().limit().isEmpty()
-                                        ? "no nodes in particular"
+                                        ? "all nodes"
                                         : markup(run.context().limit())));
         return document;
     }
@@ -106,7 +106,7 @@ final class OscalReport {
         operator.put("name", value(run.context().operator()));
     }
 
-    /** Findings by check, in the run's order; a check that nothing was said about is there with none. */
+    /** Returns the findings by check, in run order. A check without findings has an empty list. */
     private Map<String, List<Told>> checks() {
         Map<String, List<Told>> checks = new LinkedHashMap<>();
         run.checks().forEach(check -> checks.put(check, new ArrayList<>()));
@@ -144,7 +144,9 @@ final class OscalReport {
     private void result(ObjectNode result, Map<String, List<Told>> checks) {
         result.put("uuid", Uuids.of("result", run.id()));
         result.put("title", "holdfast " + markup(run.command()));
-        result.put("description", "What the nodes and clusters do, against the policy, as read over SSH by one run.");
+        result.put(
+                "description",
+                "Compliance of the nodes and clusters with the policy, based on data collected over SSH in one run.");
         result.put("start", Rfc3339.of(run.startedAt()));
         result.put("end", Rfc3339.of(run.finishedAt()));
         Counts counts = run.counts();
@@ -159,7 +161,7 @@ final class OscalReport {
         controls(result.putObject("reviewed-controls"), checks);
         ArrayNode findings = JsonReader.MAPPER.createArrayNode();
         checks.forEach((check, told) -> finding(findings, check, told));
-        // The model allows no empty list.
+        // The model does not allow empty lists.
         if (!observations.isEmpty()) {
             result.set("observations", observations);
         }
@@ -172,7 +174,7 @@ final class OscalReport {
         result.put("remarks", unknown(counts));
     }
 
-    /** What this says nothing about has to be said too. */
+    /** Describes the gaps in the assessment. */
     private String unknown(Counts counts) {
         List<String> silent = subjects.stream()
                 .filter(subject -> subject.trouble().isPresent())
@@ -181,8 +183,8 @@ final class OscalReport {
         return "%s %s"
                 .formatted(
                         silent.isEmpty()
-                                ? "Every selected node could be read."
-                                : "%d of %d nodes could not be read, and nothing is known of them: %s."
+                                ? "All selected nodes were read."
+                                : "%d of %d nodes could not be read and were not assessed: %s."
                                         .formatted(
                                                 silent.size(),
                                                 counts.nodes(),
@@ -192,12 +194,12 @@ final class OscalReport {
                                                                 .collect(Collectors.joining(", "))
                                                         + (silent.size() > 50 ? " and others" : "")),
                         counts.of(Finding.Status.UNKNOWN) == 0
-                                ? "Every check could be told."
-                                : "%d findings could not be told; their objectives are not taken for satisfied."
+                                ? "All checks were evaluated."
+                                : "Unknown results: %d. Their objectives are not considered satisfied."
                                         .formatted(counts.of(Finding.Status.UNKNOWN)));
     }
 
-    // ------------------------------------------------------------------ who and what
+    // ------------------------------------------------------------------ subjects and tools
 
     private void definitions(ObjectNode definitions) {
         List<ClusterResult> clusters = run.clusters();
@@ -222,7 +224,7 @@ final class OscalReport {
         holdfast.putObject("status").put("state", "operational");
         ObjectNode platform = assets.putArray("assessment-platforms").addObject();
         platform.put("uuid", Uuids.of("controller", run.context().controller()));
-        platform.put("title", "The controller " + markup(run.context().controller()));
+        platform.put("title", "Controller " + markup(run.context().controller()));
         platform.putArray("uses-components").addObject().put("component-uuid", tool);
     }
 
@@ -239,7 +241,7 @@ final class OscalReport {
 
     private void node(ObjectNode item, Scope subject, NodeResult node) {
         item.put("uuid", uuid(subject));
-        item.put("description", "The node " + markup(subject.label()));
+        item.put("description", "Node " + markup(subject.label()));
         ArrayNode props = item.putArray("props");
         property(props, "node", node.name());
         property(props, "address", node.address());
@@ -250,7 +252,7 @@ final class OscalReport {
         node.error()
                 .ifPresent(trouble -> item.put(
                         "remarks",
-                        "It could not be read (%s): %s"
+                        "The node could not be read (%s): %s"
                                 .formatted(trouble.phase().label(), markup(trouble.message()))));
     }
 
@@ -264,7 +266,7 @@ final class OscalReport {
             selection.putObject("include-all");
             return;
         }
-        selection.put("description", "holdfast's checks, each a control with one objective of the same name.");
+        selection.put("description", "Each holdfast check is a control with one objective of the same name.");
         ArrayNode included = selection.putArray("include-controls");
         checks.keySet().stream()
                 .map(OscalReport::token)
@@ -297,7 +299,7 @@ final class OscalReport {
         }
         boolean applies = all.stream().anyMatch(told -> told.finding().status() != Finding.Status.SKIP);
         if (!applies) {
-            // Nothing was found out about it: its observation says why, where there is one.
+            // The check was not evaluated. Its observation, if any, gives the reason.
             return;
         }
         ObjectNode finding = findings.addObject();
@@ -315,7 +317,7 @@ final class OscalReport {
         state.put("state", failing || unknown ? "not-satisfied" : "satisfied");
         state.put("reason", failing ? "fail" : unknown ? "other" : "pass");
         if (unknown && !failing) {
-            state.put("remarks", "Nothing fails, but it could not be told everywhere.");
+            state.put("remarks", "No failures were detected, but some results are unknown.");
         }
         ArrayNode related = finding.putArray("related-observations");
         seen.forEach(observation -> related.addObject().put("observation-uuid", observation));
@@ -335,17 +337,17 @@ final class OscalReport {
                 parts.add(count + " " + status.label());
             }
         }
-        return "Of %d nodes and clusters: %s.".formatted(all.size(), String.join(", ", parts));
+        return "Results for %d nodes and clusters: %s.".formatted(all.size(), String.join(", ", parts));
     }
 
-    /** One observation of all that passes, or to which it does not apply. */
+    /** Adds a single observation for all passed, or all skipped, results of a check. */
     private String together(String check, Finding.Status status, List<Told> alike) {
         String uuid = Uuids.of("observation", run.id(), check, status.label());
         ObjectNode observation = observations.addObject();
         observation.put("uuid", uuid);
         observation.put("title", markup(check) + ": " + status.label());
         observation.put(
-                "description", status == Finding.Status.PASS ? "It is as the policy wants it." : "It does not apply.");
+                "description", status == Finding.Status.PASS ? "The check passed." : "The check is not applicable.");
         observed(observation, "control-objective", alike);
         List<String> messages = alike.stream()
                 .map(told -> told.finding().message())
@@ -390,7 +392,7 @@ final class OscalReport {
         }
         observation.put("collected", Rfc3339.of(run.finishedAt()));
         if (finding.status() == Finding.Status.UNKNOWN) {
-            observation.put("remarks", "It could not be told: this is neither a pass nor a failure.");
+            observation.put("remarks", "The result could not be determined. This is neither a pass nor a failure.");
         }
         return uuid;
     }
@@ -415,7 +417,7 @@ final class OscalReport {
         risk.put("uuid", uuid);
         risk.put("title", "%s: %s".formatted(markup(told.subject().label()), markup(finding.title())));
         risk.put("description", markup(finding.message()));
-        risk.put("statement", "It is not as the policy wants it: %s".formatted(markup(finding.title())));
+        risk.put("statement", "Policy requirement not met: %s".formatted(markup(finding.title())));
         Optional<Waiver> waiver = finding.waiver();
         waiver.ifPresent(known -> {
             ArrayNode props = risk.putArray("props");
@@ -432,7 +434,7 @@ final class OscalReport {
         facet.put("name", "severity");
         facet.put("system", NAMESPACE);
         facet.put("value", finding.severity().label());
-        // A waiver holds to the end of its last day.
+        // A waiver is valid through the end of its expiry date.
         waiver.ifPresent(known -> risk.put(
                 "deadline",
                 Rfc3339.of(Instant.ofEpochSecond(
@@ -460,7 +462,7 @@ final class OscalReport {
         actor.put("actor-uuid", tool);
     }
 
-    // ------------------------------------------------------------------ the model's types of text
+    // ------------------------------------------------------------------ OSCAL text types
 
     private static void property(ArrayNode props, String name, String value) {
         ObjectNode property = props.addObject();
@@ -469,7 +471,7 @@ final class OscalReport {
         property.put("value", value(value));
     }
 
-    /** OSCAL's string: one line, not empty, without space at its ends. */
+    /** Converts text to an OSCAL string: a single non-empty line without leading or trailing whitespace. */
     private static String value(String said) {
         String clean = Clean.line(said, LONGEST);
         int from = 0;
@@ -487,13 +489,16 @@ final class OscalReport {
         return Character.isWhitespace(c) || Character.isSpaceChar(c);
     }
 
-    /** OSCAL's token: letters, digits, dots, hyphens and underscores, a letter first. Check ids are such tokens. */
+    /**
+     * Converts text to an OSCAL token: letters, digits, dots, hyphens and underscores, starting with a letter. Check
+     * ids are valid tokens.
+     */
     private static String token(String said) {
         String clean = Clean.line(said, 200).replaceAll("[^\\p{L}\\p{N}._-]", "_");
         return clean.matches("(?s)[\\p{L}_].*") ? clean : "_" + clean;
     }
 
-    /** One line of OSCAL's Markdown that shows the text and nothing else. */
+    /** Converts text to one line of escaped OSCAL Markdown. */
     private static String markup(String said) {
         return MarkdownText.escaped(value(said));
     }

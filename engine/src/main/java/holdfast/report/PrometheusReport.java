@@ -21,11 +21,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A run in Prometheus's text format, version 0.0.4, for the textfile collector of node_exporter. Every series has the
- * label {@code series} of the run, so that several files of several fleets can lie side by side; no label changes from
- * run to run by itself. docs/reports.md explains every metric and has rules to alert with.
+ * Renders a run in the Prometheus text format 0.0.4, for the node_exporter textfile collector. Every time series has
+ * the run's {@code series} label, so files for several fleets can share a directory. Labels are stable across runs. See
+ * docs/reports.md for the metrics and alerting rules.
  *
- * <p>What a node says is nowhere in it but for the names of clusters: names are cleaned, bounded and escaped.
+ * <p>Cluster names are the only node output included. All names are sanitized, truncated and escaped.
  */
 final class PrometheusReport {
 
@@ -49,16 +49,16 @@ final class PrometheusReport {
     }
 
     private void run(Run run) {
-        metric("holdfast_info", "The holdfast that made this report; always 1.")
+        metric("holdfast_info", "Version of holdfast that generated this report; always 1.")
                 .add(Map.of("version", run.context().version()), 1)
                 .write();
-        metric("holdfast_run_started_timestamp_seconds", "When the last run began, in seconds since 1970.")
+        metric("holdfast_run_started_timestamp_seconds", "Start of the last run, as a Unix timestamp.")
                 .add(Map.of(), seconds(run.startedAt()))
                 .write();
-        metric("holdfast_run_finished_timestamp_seconds", "When the last run ended, in seconds since 1970.")
+        metric("holdfast_run_finished_timestamp_seconds", "End of the last run, as a Unix timestamp.")
                 .add(Map.of(), seconds(run.finishedAt()))
                 .write();
-        metric("holdfast_run_duration_seconds", "How long the last run took.")
+        metric("holdfast_run_duration_seconds", "Duration of the last run.")
                 .add(
                         Map.of(),
                         BigDecimal.valueOf(
@@ -66,7 +66,7 @@ final class PrometheusReport {
                                         .toMillis(),
                                 3))
                 .write();
-        Metric nodes = metric("holdfast_nodes", "Selected nodes, by how far the visit came.");
+        Metric nodes = metric("holdfast_nodes", "Selected nodes, by state.");
         for (NodeResult.State state : NodeResult.State.values()) {
             nodes.add(Map.of("state", state.label()), run.count(state));
         }
@@ -74,7 +74,7 @@ final class PrometheusReport {
         run.discovery()
                 .ifPresent(found -> metric(
                                 "holdfast_inventory_differences",
-                                "Differences between the inventory and the clusters' members.")
+                                "Differences between the inventory and cluster membership.")
                         .add(Map.of("kind", "not_in_inventory"), found.missing().size())
                         .add(Map.of("kind", "not_in_cluster"), found.strangers().size())
                         .add(Map.of("kind", "not_told"), found.unknown().size())
@@ -83,13 +83,12 @@ final class PrometheusReport {
 
     private void findings(Run run) {
         Counts counts = run.counts();
-        Metric statuses = metric("holdfast_findings", "Findings of nodes and clusters, by status.");
+        Metric statuses = metric("holdfast_findings", "Node and cluster findings, by status.");
         for (Finding.Status status : Finding.Status.values()) {
             statuses.add(Map.of("status", status.label()), counts.of(status));
         }
         statuses.write();
-        Metric severities =
-                metric("holdfast_failures", "Failures of nodes and clusters that nobody has accepted, by severity.");
+        Metric severities = metric("holdfast_failures", "Node and cluster failures that are not waived, by severity.");
         for (Severity severity : Severity.values()) {
             severities.add(Map.of("severity", severity.label()), counts.of(severity));
         }
@@ -97,16 +96,14 @@ final class PrometheusReport {
     }
 
     private void subjects(List<Scope> subjects) {
-        Metric reached = metric("holdfast_node_reached", "Whether the node could be read: 1, or 0.");
-        Metric times = metric("holdfast_node_duration_seconds", "How long the visit to the node took.");
-        Metric nodes = metric(
-                "holdfast_node_failures", "Failures of the node that nobody has accepted, by severity; 0 where none.");
-        Metric clusters = metric(
-                "holdfast_cluster_failures",
-                "Failures of the cluster that nobody has accepted, by severity; 0 where none.");
+        Metric reached = metric("holdfast_node_reached", "Whether the node could be read (1) or not (0).");
+        Metric times = metric("holdfast_node_duration_seconds", "Time spent on the node.");
+        Metric nodes = metric("holdfast_node_failures", "Node failures that are not waived, by severity; 0 if none.");
+        Metric clusters =
+                metric("holdfast_cluster_failures", "Cluster failures that are not waived, by severity; 0 if none.");
         Metric problems = metric(
                 "holdfast_check_problem",
-                "A check that fails, is waived or could not be told: 1. What passes or does not apply has no series.");
+                "1 for each failed, waived or unknown check. Passed and skipped checks have no series.");
         for (Scope subject : subjects) {
             Map<String, String> labels = labels(subject);
             subject.node().ifPresent(node -> {
@@ -134,7 +131,7 @@ final class PrometheusReport {
         List.of(reached, times, nodes, clusters, problems).forEach(Metric::write);
     }
 
-    /** Node and cluster by the names that tell them apart. */
+    /** Returns the labels that uniquely identify a node or cluster. */
     private static Map<String, String> labels(Scope subject) {
         Map<String, String> labels = new LinkedHashMap<>();
         if (subject.cluster()) {
@@ -156,13 +153,13 @@ final class PrometheusReport {
         kinds.write();
         metric(
                         "holdfast_drift_since_timestamp_seconds",
-                        "When the run began that the last one was compared with, in seconds since 1970.")
+                        "Start of the run that the last run was compared with, as a Unix timestamp.")
                 .add(Map.of(), seconds(drift.since().at()))
                 .write();
     }
 
     private void waivers(Run run) {
-        Metric states = metric("holdfast_waivers", "Waivers of the policies, by what became of them.");
+        Metric states = metric("holdfast_waivers", "Waivers in the policies, by state.");
         for (WaiverReview.State state : WaiverReview.State.values()) {
             states.add(
                     Map.of("state", state.label()),
@@ -171,7 +168,7 @@ final class PrometheusReport {
                             .count());
         }
         states.write();
-        metric("holdfast_waiver_expired_failures", "Failures whose waiver has expired; they count as failures too.")
+        metric("holdfast_waiver_expired_failures", "Failures with an expired waiver; also counted as failures.")
                 .add(Map.of(), run.counts().expired())
                 .write();
         Optional<LocalDate> next = run.waivers().stream()
@@ -180,8 +177,8 @@ final class PrometheusReport {
                 .min(Comparator.naturalOrder());
         Metric expiry = metric(
                 "holdfast_waiver_next_expiry_timestamp_seconds",
-                "When the next waiver that is used ends, in seconds since 1970; no series where none is used.");
-        // A waiver holds to the end of its last day.
+                "Next expiry of a waiver in use, as a Unix timestamp; absent if no waiver is in use.");
+        // A waiver is valid through the end of its expiry date.
         next.ifPresent(
                 day -> expiry.add(Map.of(), day.plusDays(1).atStartOfDay().toEpochSecond(ZoneOffset.UTC)));
         expiry.write();
@@ -201,7 +198,7 @@ final class PrometheusReport {
         return new Metric(name, help);
     }
 
-    /** A gauge with its series; one that is added twice is one with the sum, since a file with two is refused whole. */
+    /** A gauge and its series. Duplicate series are summed, because a file with duplicates is rejected entirely. */
     private final class Metric {
         private final String name;
         private final String help;
@@ -232,7 +229,7 @@ final class PrometheusReport {
                     .append('"');
         }
 
-        /** Nothing where there is no series. */
+        /** Writes the metric, unless it has no series. */
         void write() {
             if (values.isEmpty()) {
                 return;

@@ -18,22 +18,22 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The answers of {@code holdfast quorum} as {@code holdfast.quorum/1}. New fields may come, none is renamed; the JSON
- * Schema is beside this class.
+ * Renders the output of {@code holdfast quorum} as {@code holdfast.quorum/1}. Fields may be added but are never
+ * renamed. The JSON Schema is {@value #SCHEMA_RESOURCE}.
  */
 public final class QuorumReport {
 
-    /** The schema's name, and the value of the field {@code schema}. */
+    /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.quorum/1";
 
-    /** Where the JSON Schema stands on the class path. */
+    /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/report/quorum-1.schema.json";
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private QuorumReport() {}
 
-    /** The report with line breaks and a final line feed. */
+    /** Renders the report, pretty-printed with a trailing newline. */
     public static String render(QuorumRun run) {
         return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(toJson(run)) + "\n";
     }
@@ -62,7 +62,7 @@ public final class QuorumReport {
         return root;
     }
 
-    /** As the field {@code decision} spells it. */
+    /** Returns the value for the {@code decision} field. */
     static String word(Answer.Decision decision) {
         return decision.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -9,31 +9,31 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The formats of a report, and what makes each. */
+/** The report formats and their renderers. */
 public enum ReportFormat {
-    /** {@code holdfast.report/1}, whole. */
+    /** The complete {@code holdfast.report/1} document. */
     JSON,
-    /** One page for people, with all in it. */
+    /** A self-contained, human-readable page. */
     HTML,
-    /** A suite per node and cluster, a case per check, for Jenkins and GitLab. */
+    /** JUnit XML for Jenkins and GitLab: one suite per node or cluster, one test case per check. */
     JUNIT,
     /** SARIF 2.1.0, for code scanning. */
     SARIF,
-    /** A line per finding, for spreadsheets. */
+    /** One line per finding, for spreadsheets. */
     CSV,
-    /** For the comment of a merge request, or a wiki. */
+    /** For a merge request comment or a wiki. */
     MARKDOWN,
     /** Gauges for node_exporter's textfile collector. */
     PROMETHEUS,
-    /** OSCAL assessment results, for auditors' tools. */
+    /** OSCAL assessment results, for audit tools. */
     OSCAL;
 
-    /** As options spell it. */
+    /** Returns the name used in options. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The whole report, with a final line feed. */
+    /** Renders the report with a trailing newline. */
     public String render(Reported reported) {
         return switch (this) {
             case JSON -> JsonReport.render(reported.run(), reported.drift());
@@ -48,9 +48,9 @@ public enum ReportFormat {
     }
 
     /**
-     * Writes the whole report; one that is large by nature is never in memory as a whole.
+     * Writes the report. JSON, which can be large, is streamed.
      *
-     * @throws UncheckedIOException when it cannot be written
+     * @throws UncheckedIOException if writing fails
      */
     public void write(Reported reported, Writer out) {
         try {
@@ -65,14 +65,13 @@ public enum ReportFormat {
         }
     }
 
-    /** The format of this label. */
+    /** Returns the format with this label. */
     public static Optional<ReportFormat> of(String label) {
         return Arrays.stream(values())
                 .filter(format -> format.label().equals(label.toLowerCase(Locale.ROOT)))
                 .findFirst();
     }
 
-    /** All labels. */
     public static List<String> labels() {
         return Arrays.stream(values()).map(ReportFormat::label).toList();
     }

@@ -9,14 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a report is made from; every format is made from the same.
+ * The input for all report formats.
  *
- * @param run the run that is reported, fresh or out of the store
- * @param drift what is different from an earlier run; empty where there is none to compare with
- * @param trend the runs of the series up to this one, oldest first, this one last; may be empty
- * @param checks what is known of the run's checks, by id, in the catalogue's order; a check of another version of
- *     holdfast may be missing
- * @param heading what a page for people is called
+ * @param run the run, either just finished or loaded from the history
+ * @param drift the differences from an earlier run; empty if there is none
+ * @param trend the runs of the series up to and including this one, oldest first; may be empty
+ * @param checks the check pages by id, in catalog order; checks from another holdfast version may be missing
+ * @param heading the heading of human-readable formats
  */
 public record Reported(
         Run run, Optional<Drift> drift, List<TrendPoint> trend, Map<String, CheckPage> checks, Heading heading) {
@@ -26,12 +25,12 @@ public record Reported(
         checks = new LinkedHashMap<>(checks);
     }
 
-    /** A report without a name of its own. */
+    /** Creates the input for a report without a heading. */
     public Reported(Run run, Optional<Drift> drift, List<TrendPoint> trend, Map<String, CheckPage> checks) {
         this(run, drift, trend, checks, Heading.NONE);
     }
 
-    /** The same under another heading. */
+    /** Returns a copy with another heading. */
     public Reported under(Heading other) {
         return new Reported(run, drift, trend, checks, other);
     }

@@ -3,7 +3,7 @@ package holdfast.report;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** Times as reports write them: RFC 3339, UTC, to the millisecond. */
+/** Formats report timestamps: RFC 3339, UTC, millisecond precision. */
 final class Rfc3339 {
 
     private Rfc3339() {}

@@ -24,13 +24,13 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A run as a SARIF 2.1.0 log (OASIS, Static Analysis Results Interchange Format): a rule per check, a result per finding
- * that fails, is waived or could not be told.
+ * Renders a run as a SARIF 2.1.0 log (OASIS, Static Analysis Results Interchange Format): one rule per check and one
+ * result per failed, waived or unknown finding.
  *
- * <p>A node is no source file. Each result has the node or cluster as its logical location, and the inventory that names
- * it as its physical one: GitHub shows only results with a physical location ("At least one location is required for
- * code scanning to display a result", SARIF support for code scanning), and the inventory is the file of a repository
- * that put the node into the run.
+ * <p>A node is not a source file, so each result has the node or cluster as its logical location and the inventory as
+ * its physical location. GitHub shows only results with a physical location ("At least one location is required for
+ * code scanning to display a result", SARIF support for code scanning), and the inventory is the repository file that
+ * added the node to the run.
  */
 final class SarifReport {
 
@@ -38,14 +38,14 @@ final class SarifReport {
 
     private static final int LONGEST = 4000;
 
-    /** GitHub cuts descriptions of rules behind this many characters. */
+    /** GitHub truncates rule descriptions at this length. */
     private static final int DESCRIPTION = 1024;
 
-    /** Semantic Versioning 2.0.0, as far as ours go. */
+    /** The subset of Semantic Versioning 2.0.0 that holdfast uses. */
     private static final Pattern SEMANTIC =
             Pattern.compile("[0-9]{1,9}\\.[0-9]{1,9}\\.[0-9]{1,9}(-[0-9A-Za-z.-]{1,40})?");
 
-    /** GitHub refuses a rule with more tags. */
+    /** GitHub rejects a rule with more tags. */
     private static final int TAGS = 20;
 
     private final Reported reported;
@@ -83,7 +83,7 @@ final class SarifReport {
         rules(driver.putArray("rules"));
         invocation(json.putArray("invocations").addObject());
         ObjectNode automation = json.putObject("automationDetails");
-        // All up to the last slash is the category by which GitHub replaces the results of the run before.
+        // The part before the last slash is the category, which GitHub uses to replace the previous run's results.
         automation.put("id", "holdfast/%s/%s".formatted(plain(run.context().series()), plain(run.id())));
         automation.put("guid", Uuids.of("run", run.id()));
         reported.drift()
@@ -125,7 +125,7 @@ final class SarifReport {
         }
     }
 
-    /** A check of another version of holdfast has no page here: what its findings say of it is told. */
+    /** Writes a rule. A check from another holdfast version has no page, so its findings are used instead. */
     private static void rule(ObjectNode rule, String id, Optional<CheckPage> page, Optional<Finding> finding) {
         String title = page.map(CheckPage::title)
                 .or(() -> finding.map(Finding::title))
@@ -161,7 +161,7 @@ final class SarifReport {
                 .distinct()
                 .limit(TAGS)
                 .forEach(tags::add);
-        // A check tells what the node does, or says that it could not.
+        // A check either reports the node's actual state or reports that it is unknown.
         properties.put("precision", "very-high");
         severity.ifPresent(known -> properties.put("security-severity", score(known)));
         page.ifPresent(known -> {
@@ -182,7 +182,7 @@ final class SarifReport {
         return whole.substring(0, Math.min(255, whole.length()));
     }
 
-    /** The first paragraph of a page below its first heading, without its marks. */
+    /** Returns the first paragraph below the page's first heading, without markup. */
     private static String why(String page) {
         return Stream.of(page.split("\n\n"))
                 .map(String::strip)
@@ -213,7 +213,7 @@ final class SarifReport {
         };
     }
 
-    // ------------------------------------------------------------------ the run
+    // ------------------------------------------------------------------ invocation
 
     private void invocation(ObjectNode invocation) {
         boolean read = run.nodes().stream().allMatch(node -> node.state() == NodeResult.State.OK);
@@ -221,7 +221,7 @@ final class SarifReport {
         invocation.put("endTimeUtc", Rfc3339.of(run.finishedAt()));
         invocation.put("executionSuccessful", read);
         invocation.put("exitCode", run.exitCode(Severity.LOW));
-        invocation.put("exitCodeDescription", "as with --fail-on low, the default");
+        invocation.put("exitCodeDescription", "exit code for the default, --fail-on low");
         invocation.put("machine", plain(run.context().controller()));
         invocation.put("account", plain(run.context().operator()));
         ArrayNode notifications = invocation.putArray("toolExecutionNotifications");
@@ -244,12 +244,12 @@ final class SarifReport {
         run.discovery().ifPresent(found -> {
             Stream.concat(
                             found.missing().stream()
-                                    .map(member -> "%s is a member of %s and not in the inventory"
+                                    .map(member -> "%s is a member of %s but is not in the inventory"
                                             .formatted(member.member(), member.cluster())),
                             Stream.concat(
                                     found.strangers().stream().map(stranger -> stranger.message()),
                                     found.unknown().stream()
-                                            .map(host -> "%s did not tell its cluster: %s"
+                                            .map(host -> "cluster membership of %s is unknown: %s"
                                                     .formatted(host.host(), host.why()))))
                     .forEach(message -> {
                         ObjectNode notification = notifications.addObject();
@@ -265,13 +265,13 @@ final class SarifReport {
         boolean unknown = finding.status() == Finding.Status.UNKNOWN;
         result.put("ruleId", plain(finding.check()));
         result.put("ruleIndex", rules.getOrDefault(finding.check(), -1));
-        // Section 3.27.9: "open", there was not enough to decide; 3.27.10: whatever is no failure has the level none.
+        // Section 3.27.9: "open" means insufficient information. Section 3.27.10: non-failures have the level "none".
         result.put("kind", unknown ? "open" : "fail");
         result.put("level", unknown ? "none" : level(finding.severity()));
         result.putObject("message").put("text", message(subject, finding));
         location(result.putArray("locations").addObject(), subject);
         ObjectNode fingerprints = result.putObject("partialFingerprints");
-        // The only one that GitHub looks at: the same check of the same node is the same alert, whatever it measures.
+        // The only fingerprint that GitHub uses. A check on a node stays the same alert when its values change.
         fingerprints.put(
                 "primaryLocationLineHash",
                 Digests.sha256(String.join("\n", subject.scope(), subject.label(), finding.check()))
@@ -281,7 +281,7 @@ final class SarifReport {
         if (reported.drift().isPresent()) {
             result.put("baselineState", baseline(subject, finding));
         }
-        // Section 3.27.23: present on all results or on none; empty is not suppressed.
+        // Section 3.27.23: present on all results or on none. An empty array means not suppressed.
         ArrayNode suppressions = result.putArray("suppressions");
         if (finding.status() == Finding.Status.WAIVED) {
             ObjectNode suppression = suppressions.addObject();
@@ -295,7 +295,7 @@ final class SarifReport {
     private static void suppression(ObjectNode suppression, Waiver waiver) {
         suppression.put(
                 "justification",
-                plain("accepted by %s until %s: %s".formatted(waiver.owner(), waiver.expires(), waiver.reason())));
+                plain("waived by %s until %s: %s".formatted(waiver.owner(), waiver.expires(), waiver.reason())));
         ObjectNode properties = suppression.putObject("properties");
         properties.put("owner", plain(waiver.owner()));
         properties.put("reason", plain(waiver.reason()));
@@ -304,7 +304,7 @@ final class SarifReport {
 
     private static String message(Scope subject, Finding finding) {
         List<String> lines = new ArrayList<>();
-        String what = finding.status() == Finding.Status.UNKNOWN ? "could not be told: " : "";
+        String what = finding.status() == Finding.Status.UNKNOWN ? "unknown: " : "";
         lines.add("%s: %s%s".formatted(subject.label(), what, finding.message()));
         if (!finding.expected().isEmpty()) {
             lines.add("expected: " + finding.expected());
@@ -315,7 +315,7 @@ final class SarifReport {
         finding.waiver()
                 .ifPresent(waiver -> lines.add("%s by %s until %s: %s"
                         .formatted(
-                                finding.waiverExpired() ? "its waiver has expired: accepted" : "accepted",
+                                finding.waiverExpired() ? "waiver expired; was waived" : "waived",
                                 waiver.owner(),
                                 waiver.expires(),
                                 waiver.reason())));
@@ -329,7 +329,7 @@ final class SarifReport {
         if (!sources.isEmpty()) {
             artifact.put("index", 0);
         }
-        // The line that names the node is not known; one that exists in every file is.
+        // The node's line in the inventory is not known, so use line 1, which every file has.
         ObjectNode region = physical.putObject("region");
         region.put("startLine", 1);
         region.put("startColumn", 1);
@@ -376,14 +376,14 @@ final class SarifReport {
 
     // ------------------------------------------------------------------ text
 
-    /** Text that is no message: one cleaned line. */
+    /** Sanitizes text that is not a SARIF message to a single line. */
     private static String plain(String said) {
         return Clean.line(said, LONGEST);
     }
 
     /**
-     * Text of a message, in which SARIF gives braces and brackets a meaning: braces are doubled (section 3.11.5), and a
-     * space keeps brackets and parentheses from being a link (3.11.6).
+     * Escapes the text of a SARIF message: braces are doubled (section 3.11.5), and a space prevents brackets and
+     * parentheses from forming a link (3.11.6).
      */
     private static String text(String said, int limit) {
         String clean = Clean.line(said, limit);
@@ -391,7 +391,10 @@ final class SarifReport {
         return escaped.isBlank() ? "-" : escaped;
     }
 
-    /** A path as a URI reference (RFC 3986), relative as it was given: GitHub reads it from the repository's root. */
+    /**
+     * Converts a path to a URI reference (RFC 3986). A relative path stays relative, because GitHub resolves it from
+     * the repository root.
+     */
     private static String uri(String source) {
         String path = source.startsWith("./") ? source.substring(2) : source;
         StringBuilder uri = new StringBuilder(path.startsWith("/") ? "file://" : "");

@@ -11,16 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What findings are about: a node or a cluster.
+ * The subject of findings: a node or a cluster.
  *
  * @param cluster whether it is a cluster
- * @param name in the inventory, or the cluster's name
- * @param label the name as it tells this one from all others of its kind: two clusters may bear the same name, and then
- *     each has the beginning of its identity behind it
- * @param home the cluster that it belongs to; a cluster's own name; empty for a node that stands alone
- * @param node what came of the node; empty for a cluster
- * @param group what came of the cluster; empty for a node
- * @param findings of its checks
+ * @param name the inventory name or the cluster name
+ * @param label a unique display name; clusters with the same name get a prefix of their id appended
+ * @param home the cluster that the node belongs to, or a cluster's own name; empty for a standalone node
+ * @param node the node's result; empty for a cluster
+ * @param group the cluster's result; empty for a node
+ * @param findings the findings of its checks
  */
 record Scope(
         boolean cluster,
@@ -31,24 +30,24 @@ record Scope(
         Optional<ClusterResult> group,
         List<Finding> findings) {
 
-    /** How much of a cluster's identity is told: enough for clusters that bear the same name. */
+    /** The length of the id prefix that distinguishes clusters with the same name. */
     private static final int IDENTITY = 12;
 
     Scope {
         findings = List.copyOf(findings);
     }
 
-    /** {@code node} or {@code cluster}. */
+    /** Returns {@code node} or {@code cluster}. */
     String scope() {
         return cluster ? "cluster" : "node";
     }
 
-    /** Why it could not be read; empty where it could. */
+    /** Returns why the node could not be read; empty if it was read. */
     Optional<NodeResult.Trouble> trouble() {
         return node.flatMap(NodeResult::error);
     }
 
-    /** The nodes of a run and then its clusters, in the run's order. */
+    /** Returns the nodes of a run followed by its clusters, in run order. */
     static List<Scope> of(Run run) {
         List<Scope> subjects = new ArrayList<>();
         Map<String, Integer> nodes = new HashMap<>();
@@ -85,7 +84,7 @@ record Scope(
         return " " + id.substring(0, Math.min(IDENTITY, id.length()));
     }
 
-    /** A run out of a file may have a name twice. */
+    /** Numbers duplicate names, which can occur in a run that was read from a file. */
     private static String counted(String label, Map<String, Integer> seen) {
         int before = seen.merge(label, 1, Integer::sum) - 1;
         return before == 0 ? label : "%s (%d)".formatted(label, before + 1);

@@ -17,15 +17,15 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What {@code holdfast token} tells, as {@code holdfast.token/1}. New fields may come, none is renamed; the JSON Schema is
- * beside this class. A secret is never in it.
+ * Renders the output of {@code holdfast token} as {@code holdfast.token/1}. Fields may be added but are never renamed.
+ * The JSON Schema is {@value #SCHEMA_RESOURCE}. The output never contains a secret.
  */
 public final class TokenReport {
 
-    /** The schema's name, and the value of the field {@code schema}. */
+    /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.token/1";
 
-    /** Where the JSON Schema stands on the class path. */
+    /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/report/token-1.schema.json";
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
@@ -35,14 +35,14 @@ public final class TokenReport {
     /**
      * One line of a trace.
      *
-     * @param node whose log it is in
-     * @param address where a call came from; empty for a task
-     * @param what a call's method and path, or {@code task} and its type
-     * @param status an HTTP status, or a task's
+     * @param node the node that logged it
+     * @param address the source address of an API call; empty for a task
+     * @param what the method and path of a call, or {@code task} and its type
+     * @param status the HTTP status or the task status
      */
     public record Traced(Instant at, String node, String address, String what, String status) {}
 
-    /** Every token of every cluster. */
+    /** Renders the tokens of all clusters. */
     public static String list(AccessPoll.Result polled, Map<AccessPoll.OfCluster, List<TokenRow>> rows, Instant now) {
         ObjectNode root = root("list");
         root.put("askedAt", now.truncatedTo(ChronoUnit.MILLIS).toString());
@@ -96,7 +96,7 @@ public final class TokenReport {
         json.put("inUse", row.inUse());
     }
 
-    /** What a token did. */
+    /** Renders the activity of a token. */
     public static String trace(Principal who, List<Traced> rows, Map<String, String> unread) {
         ObjectNode root = root("trace");
         root.put("subject", Clean.line(who.id(), 300));
@@ -113,7 +113,7 @@ public final class TokenReport {
         return rendered(root);
     }
 
-    /** Why a token does not work. */
+    /** Renders the diagnosis of a token. */
     public static String diagnosis(Principal token, AccessPoll.OfCluster cluster, List<Diagnosis.Step> steps) {
         ObjectNode root = root("diagnose");
         root.put("token", Clean.line(token.id(), 300));

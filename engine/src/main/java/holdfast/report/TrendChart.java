@@ -13,10 +13,10 @@ import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.function.Function;
 
-/** The runs of a series as two small charts, failures and what passes, and the same as a table. */
+/** Shows the runs of a series as two small charts (failures and pass rate) and as a table. */
 final class TrendChart {
 
-    /** The last so many runs are drawn. */
+    /** The number of recent runs shown. */
     private static final int RUNS = 120;
 
     private static final int WIDTH = 640;
@@ -31,9 +31,9 @@ final class TrendChart {
     private TrendChart() {}
 
     /**
-     * Writes it; nothing where there is only one run.
+     * Writes the section, unless there is only one run.
      *
-     * @param current the id of the run that the page is about
+     * @param current the id of the reported run
      */
     static void write(Html page, List<TrendPoint> trend, String current) {
         if (trend.size() < 2) {
@@ -43,7 +43,7 @@ final class TrendChart {
         page.raw(
                         "<section id=\"trend\" aria-labelledby=\"trend-h\">\n<h2 id=\"trend-h\" tabindex=\"-1\">Trend</h2>\n<p>")
                 .text(Html.format(
-                        "The last %s of this series; the table has their numbers.",
+                        "The last %s in this series. The table lists the exact values.",
                         HtmlReport.count(points.size(), "run")))
                 .raw("</p>\n<div class=\"charts\">");
         double most = points.stream()
@@ -68,12 +68,12 @@ final class TrendChart {
         chart(
                 page,
                 points,
-                "What passes, in per cent of what could be told",
+                "Pass rate of evaluated checks",
                 100,
-                " %",
+                "%",
                 new Line(
                         "passes",
-                        "pass share",
+                        "pass rate",
                         point -> point.counts().passShare().stream()
                                 .map(share -> share * 100)
                                 .findFirst()));
@@ -83,8 +83,10 @@ final class TrendChart {
     }
 
     /**
-     * @param name its class, and what tells it from others in black and white is its dashes
-     * @param value empty where a run has none: the line goes on with the next one
+     * A chart line.
+     *
+     * @param name the CSS class, which also sets a dash pattern for black-and-white output
+     * @param value empty if a run has no value; the line continues with the next run
      */
     private record Line(String name, String words, Function<TrendPoint, OptionalDouble> value) {}
 
@@ -139,7 +141,7 @@ final class TrendChart {
         page.raw("</figure>\n");
     }
 
-    /** Runs stand where their times are; all in one place they would be no chart, so then they are spread evenly. */
+    /** Positions a run by its time, or evenly if all runs have the same time. */
     private static double x(List<TrendPoint> points, TrendPoint point) {
         Instant from = points.get(0).at();
         double whole =
@@ -163,11 +165,10 @@ final class TrendChart {
     }
 
     private static void table(Html page, List<TrendPoint> points, String current) {
-        page.raw("<details class=\"fold\" open><summary>The numbers</summary>\n<div class=\"scroll\" role=\"region\""
-                + " tabindex=\"0\" aria-label=\"The trend's numbers\"><table>\n<thead><tr>"
-                + "<th scope=\"col\">When</th><th scope=\"col\">Run</th>");
+        page.raw(
+                "<details class=\"fold\" open><summary>Data table</summary>\n<div class=\"scroll\" role=\"region\" tabindex=\"0\" aria-label=\"Trend data\"><table>\n<thead><tr><th scope=\"col\">Started</th><th scope=\"col\">Run</th>");
         for (String name :
-                List.of("Nodes", "Unreachable", "Fail", "Critical", "High", "Waived", "Unknown", "Pass share")) {
+                List.of("Nodes", "Unreachable", "Fail", "Critical", "High", "Waived", "Unknown", "Pass rate")) {
             page.raw("<th scope=\"col\" class=\"n\">" + name + "</th>");
         }
         page.raw("</tr></thead>\n<tbody>");
@@ -179,7 +180,7 @@ final class TrendChart {
                     .raw("</th><td><code>")
                     .text(point.run(), 100)
                     .raw("</code>")
-                    .raw(point.run().equals(current) ? " (this one)" : "")
+                    .raw(point.run().equals(current) ? " (this run)" : "")
                     .raw("</td>");
             for (int number : List.of(
                     counts.nodes(),
@@ -196,9 +197,11 @@ final class TrendChart {
         page.raw("</tbody></table></div>\n</details>\n");
     }
 
-    /** The share of what passes, never rounded up to all; a dash where nothing could be told. */
+    /**
+     * Formats the pass rate, rounded down so that it never shows a false 100%. Returns a dash if nothing was evaluated.
+     */
     static String percent(Counts counts) {
         OptionalDouble share = counts.passShare();
-        return share.isPresent() ? Html.format("%.1f %%", Math.floor(share.getAsDouble() * 1000) / 10) : "–";
+        return share.isPresent() ? Html.format("%.1f%%", Math.floor(share.getAsDouble() * 1000) / 10) : "–";
     }
 }

@@ -6,20 +6,20 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.UUID;
 
-/** UUIDs that are made from a name (RFC 9562, version 5): the same run has the same ones whenever it is rendered. */
+/** Name-based UUIDs (RFC 9562, version 5), so that a run always renders with the same UUIDs. */
 final class Uuids {
 
-    /** The namespace of URLs (RFC 9562, section 6.6). */
+    /** The URL namespace (RFC 9562, section 6.6). */
     private static final UUID URL = UUID.fromString("6ba7b811-9dad-11d1-80b4-00c04fd430c8");
 
-    /** All of ours are below this one. */
+    /** The namespace of all holdfast UUIDs. */
     private static final UUID HOLDFAST = named(URL, "urn:holdfast:report");
 
     private Uuids() {}
 
-    /** The UUID of a thing that these words name. */
+    /** Returns the UUID for a name made of these parts. */
     static String of(String... words) {
-        // The lengths keep ("a", "bc") from ("ab", "c").
+        // The length prefixes distinguish ("a", "bc") from ("ab", "c").
         StringBuilder name = new StringBuilder();
         for (String word : words) {
             name.append(word.length()).append(':').append(word);
@@ -39,7 +39,7 @@ final class Uuids {
             long low = (digest.getLong() & 0x3FFF_FFFF_FFFF_FFFFL) | 0x8000_0000_0000_0000L;
             return new UUID(high, low);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-1", e);
+            throw new IllegalStateException("SHA-1 is not available", e);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** What a finished run looks like to a machine. */
+/** Renders finished runs and query results in the supported report formats. */
 @NullMarked
 package holdfast.report;
 

@@ -3,18 +3,18 @@ package holdfast.result;
 import java.util.Locale;
 
 /**
- * One change of a fix or undo, as reports show it.
+ * One change made by a fix or undo, as shown in reports.
  *
- * @param check the checks that it mends, separated by commas; empty in an undo
- * @param target the file's path, or the command
+ * @param check the comma-separated checks that it fixes; empty for an undo
+ * @param target the file path or the command
  * @param action {@code write}, {@code edit}, {@code remove}, {@code run} or {@code reload}
  * @param diff the unified diff of a file; empty for commands
- * @param state what became of it
- * @param message one sentence; empty for a plan
+ * @param state the outcome
+ * @param message one sentence; empty in a plan
  */
 public record AppliedChange(String check, String target, String action, String diff, State state, String message) {
 
-    /** What became of a change. */
+    /** The outcome of a change. */
     public enum State {
         PLANNED,
         APPLIED,
@@ -22,7 +22,7 @@ public record AppliedChange(String check, String target, String action, String d
         ROLLED_BACK,
         FAILED;
 
-        /** As reports spell it. */
+        /** Returns the name used in reports. */
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One cluster after a run.
+ * The result of a run for one cluster.
  *
- * @param name as corosync has it
- * @param id the SHA-256 of its CA certificate; empty when no member could read that
- * @param members the selected members by their inventory names; all of them where a machine has several
- * @param count corosync's count; empty when no member could tell
- * @param findings of the cluster-scope checks
- * @param changes what a fix planned or did once for all members; empty after a scan
+ * @param name the corosync cluster name
+ * @param id the SHA-256 of its CA certificate; empty if no member could read it
+ * @param members the inventory names of the selected members, including all aliases of a machine
+ * @param count the corosync vote count; empty if no member reported it
+ * @param findings the findings of the cluster-scope checks
+ * @param changes the cluster-wide changes that a fix planned or applied; empty after a scan
  */
 public record ClusterResult(
         String name,
@@ -27,22 +27,24 @@ public record ClusterResult(
         changes = List.copyOf(changes);
     }
 
-    /** The same with what a fix planned or did once for all members. */
+    /** Returns a copy with these cluster-wide changes. */
     public ClusterResult withChanges(List<AppliedChange> made) {
         return new ClusterResult(name, id, members, count, findings, made);
     }
 
-    /** The same with other findings. */
+    /** Returns a copy with these findings. */
     public ClusterResult withFindings(List<Finding> found) {
         return new ClusterResult(name, id, members, count, found, changes);
     }
 
     /**
-     * @param quorate whether some partition has quorum
-     * @param votes the votes present in it
-     * @param expected the votes configured
-     * @param quorum how many make a quorum
-     * @param margin how many more may go
+     * The corosync vote count.
+     *
+     * @param quorate whether any partition has quorum
+     * @param votes the votes present in that partition
+     * @param expected the configured votes
+     * @param quorum the votes required for quorum
+     * @param margin the number of votes that can still be lost
      */
     public record Count(boolean quorate, int votes, int expected, int quorum, int margin) {}
 }

@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * How many findings of a run came out how.
+ * The finding counts of a run.
  *
- * @param nodes how many were selected
- * @param unreachable how many of them could not be reached
- * @param byStatus findings of nodes and clusters; every status is there
- * @param bySeverity failures that nobody has accepted; every severity is there
- * @param expired failures whose waiver has expired; they count as failures too
+ * @param nodes the number of selected nodes
+ * @param unreachable the number of unreachable nodes
+ * @param byStatus node and cluster findings, with an entry for every status
+ * @param bySeverity failures that are not waived, with an entry for every severity
+ * @param expired failures with an expired waiver, which also count as failures
  */
 public record Counts(
         int nodes,
@@ -46,22 +46,22 @@ public record Counts(
                 Math.toIntExact(findings.stream().filter(Finding::waiverExpired).count()));
     }
 
-    /** How many came out so. */
+    /** Returns the number of findings with this status. */
     public int of(Finding.Status status) {
         return byStatus.getOrDefault(status, 0);
     }
 
-    /** How many failures nobody has accepted, of this severity. */
+    /** Returns the number of failures with this severity that are not waived. */
     public int of(Severity severity) {
         return bySeverity.getOrDefault(severity, 0);
     }
 
-    /** How many fail, accepted or not. */
+    /** Returns the number of failures, including waived ones. */
     public int beforeWaivers() {
         return of(Finding.Status.FAIL) + of(Finding.Status.WAIVED);
     }
 
-    /** Passes among what passes or fails, accepted or not, from 0 to 1; empty where nothing could be told. */
+    /** Returns the pass rate among passed, failed and waived findings, from 0 to 1; empty if there are none. */
     public OptionalDouble passShare() {
         int told = of(Finding.Status.PASS) + beforeWaivers();
         return told == 0 ? OptionalDouble.empty() : OptionalDouble.of((double) of(Finding.Status.PASS) / told);

@@ -10,21 +10,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A verdict on a node or cluster, as reports show it.
+ * The result of a check on a node or cluster, as shown in reports.
  *
- * @param check the check's id
- * @param title what the check wants
- * @param severity how much a failure matters
- * @param status what came out
+ * @param check the check id
+ * @param title the desired state
+ * @param severity the severity of a failure
+ * @param status the outcome
  * @param message one sentence
- * @param expected what the policy wants; empty unless failed
- * @param actual what the node does; empty unless failed
- * @param evidence what was read
- * @param advice steps that mend it
- * @param snippet the file that mends it, rendered; part of the advice
- * @param remedy what a fix would do about it; kept where one is planned
- * @param waiver who accepted the failure: still valid when waived, expired when it fails all the same
- * @param fixable whether {@code holdfast fix} can mend it
+ * @param expected the value that the policy requires; empty unless failed
+ * @param actual the value on the node; empty unless failed
+ * @param evidence the data that was read
+ * @param advice the steps to fix the failure
+ * @param snippet the rendered file that the advice refers to
+ * @param remedy the automatic fix; retained only when a fix is planned
+ * @param waiver the matching waiver: valid if the status is waived, expired if the status is fail
+ * @param fixable whether {@code holdfast fix} can fix it
  * @param fingerprint identifies the result across runs; see {@link Fingerprint}
  */
 public record Finding(
@@ -60,7 +60,7 @@ public record Finding(
                 : fingerprint + MEASUREMENT.matcher(message).replaceAll("");
     }
 
-    /** The same with another remedy. */
+    /** Returns a copy with another remedy. */
     public Finding withRemedy(Remedy other) {
         return new Finding(
                 check,
@@ -79,7 +79,7 @@ public record Finding(
                 fingerprint);
     }
 
-    /** Whether it fails or is waived. */
+    /** Whether the status is fail or waived. */
     public boolean failing() {
         return status == Status.FAIL || status == Status.WAIVED;
     }
@@ -92,12 +92,12 @@ public record Finding(
         return status == Status.UNKNOWN || (status == Status.WAIVED && message.startsWith(UNKNOWN_PREFIX));
     }
 
-    /** Whether somebody had accepted it until a day that has passed. */
+    /** Whether this is a failure whose waiver has expired. */
     public boolean waiverExpired() {
         return status == Status.FAIL && waiver.isPresent();
     }
 
-    /** All files that the advice asks to write. */
+    /** Returns all files that the advice says to write. */
     public List<RenderedFile> files() {
         return snippet.stream()
                 .flatMap(first -> Stream.concat(Stream.of(first), first.others().stream()))
@@ -105,7 +105,7 @@ public record Finding(
     }
 
     /**
-     * A file as it would stand on the node.
+     * A file as it would be written to the node.
      *
      * @param others the other files of the same fix
      */
@@ -126,7 +126,7 @@ public record Finding(
         }
     }
 
-    /** What came out of a check. */
+    /** The outcome of a check. */
     public enum Status {
         PASS,
         FAIL,
@@ -134,7 +134,7 @@ public record Finding(
         UNKNOWN,
         WAIVED;
 
-        /** As reports spell it. */
+        /** Returns the name used in reports. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }

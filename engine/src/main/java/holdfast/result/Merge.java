@@ -30,10 +30,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The shards of a run, put together.
+ * The merged shards of a run.
  *
- * @param run the whole run: each node once, in the order of names
- * @param split the clusters of which something is unknown, and whose members were asked in different shards
+ * @param run the complete run, with each node once, sorted by name
+ * @param split the clusters that have unknown results and members in different shards
  */
 public record Merge(Run run, List<String> split) {
 
@@ -47,15 +47,19 @@ public record Merge(Run run, List<String> split) {
     }
 
     /**
-     * What is known of the checks, beside the parts.
+     * The check metadata required for merging.
      *
-     * @param ids all that there are, selected or not
-     * @param shared those that any one member answers for its whole cluster, from files that all members share
-     * @param ofEach those that each member answers for itself: one that fails is a failure of the cluster
+     * @param ids all check ids, selected or not
+     * @param shared the checks that any one member can evaluate for the cluster, from files that all members share
+     * @param ofEach the checks that are evaluated per member, where one failing member fails the cluster
      */
     public record Checks(Collection<String> ids, Predicate<String> shared, Predicate<String> ofEach) {}
 
-    /** @param parts one at least; of a node that several know, the last to be asked counts */
+    /**
+     * Merges shards.
+     *
+     * @param parts at least one run; if a node is in several, the latest result is used
+     */
     public static Merge of(List<Run> parts, Checks checks) {
         List<Run> inOrder =
                 parts.stream().sorted(Comparator.comparing(Run::finishedAt)).toList();
@@ -88,9 +92,9 @@ public record Merge(Run run, List<String> split) {
     }
 
     /**
-     * Why reports are not the parts of one run, each once; empty where they are.
+     * Returns why the reports are not exactly the shards of one run; empty if they are.
      *
-     * @param parts by what they are called
+     * @param parts the reports by name
      */
     public static Optional<String> mismatch(Map<String, Run> parts) {
         Map<Integer, String> numbers = new TreeMap<>();
@@ -103,16 +107,16 @@ public record Merge(Run run, List<String> split) {
             Run run = part.getValue();
             Optional<Shard> shard = run.context().shard();
             if (shard.isEmpty()) {
-                return Optional.of("%s is a whole run, made without --shard".formatted(name));
+                return Optional.of("%s is not a shard: the run was started without --shard".formatted(name));
             }
             if (shard.get().count() != count) {
-                return Optional.of("%s is shard %s, and %s is one of %d"
+                return Optional.of("%s is shard %s, but %s is from a run with %d shards"
                         .formatted(name, shard.get().label(), first, count));
             }
             String round = one.context().shard().map(Shard::round).orElse("");
             if (!shard.get().round().equals(round)) {
                 return Optional.of(
-                        "%s and %s are from different rounds ('%s' and '%s'): remove the report of the earlier round, and run its shard again"
+                        "%s and %s are from different rounds ('%s' and '%s'): remove the report from the earlier round and run that shard again"
                                 .formatted(
                                         first,
                                         name,
@@ -121,22 +125,22 @@ public record Merge(Run run, List<String> split) {
             }
             String twin = numbers.putIfAbsent(shard.get().number(), name);
             if (twin != null) {
-                return Optional.of("%s and %s are both shard %s: leave the older one out"
+                return Optional.of("%s and %s are both shard %s: omit the older report"
                         .formatted(twin, name, shard.get().label()));
             }
             if (!run.context().policyDigest().equals(one.context().policyDigest())
                     || !run.context().limit().equals(one.context().limit())) {
                 return Optional.of(
-                        "%s and %s were made with other hosts or another policy: give all shards the same -i, -l, -e and --policy"
+                        "%s and %s used different hosts or policies: run all shards with the same -i, -l, -e and --policy"
                                 .formatted(first, name));
             }
             if (!run.checks().equals(one.checks())) {
-                return Optional.of("%s and %s did not ask the same checks".formatted(first, name));
+                return Optional.of("%s and %s did not run the same checks".formatted(first, name));
             }
             for (NodeResult node : run.nodes()) {
                 String other = nodes.putIfAbsent(node.name(), name);
                 if (other != null) {
-                    return Optional.of("%s is in %s and in %s: %s".formatted(node.name(), other, name, DIVIDED));
+                    return Optional.of("%s appears in both %s and %s: %s".formatted(node.name(), other, name, DIVIDED));
                 }
             }
         }
@@ -145,10 +149,10 @@ public record Merge(Run run, List<String> split) {
                 .mapToObj(number -> number + "/" + count)
                 .toList();
         if (!missing.isEmpty()) {
-            return Optional.of("there is no report of shard %s: name it, too, or scan again with --shard %s"
+            return Optional.of("no report for shard %s: add the report, or scan again with --shard %s"
                     .formatted(String.join(", ", missing), missing.getFirst()));
         }
-        // Of an inventory that changed in between, the most that one of them knew.
+        // If the inventory changed between shards, use the largest host count.
         int hosts = parts.values().stream()
                 .flatMap(part -> part.context().shard().stream())
                 .mapToInt(Shard::hosts)
@@ -156,11 +160,11 @@ public record Merge(Run run, List<String> split) {
                 .orElse(0);
         return nodes.size() == hosts
                 ? Optional.empty()
-                : Optional.of("they have %d nodes of %d: %s".formatted(nodes.size(), hosts, DIVIDED));
+                : Optional.of("the shards contain %d nodes instead of %d: %s".formatted(nodes.size(), hosts, DIVIDED));
     }
 
     private static final String DIVIDED =
-            "the inventory changed in between, or the shards did not know the same clusters when they divided the hosts; give them one inventory, and one --store, or --store none";
+            "the inventory changed between shards, or the shards used different cluster data to split the hosts; use the same inventory and the same --store (or --store none) for all shards";
 
     private static Run head(List<Run> parts, List<NodeResult> nodes, List<ClusterResult> clusters) {
         Instant started = parts.stream()
@@ -169,7 +173,7 @@ public record Merge(Run run, List<String> split) {
                 .orElseThrow();
         Run.Context context = parts.getLast().context();
         return new Run(
-                // The same parts make the same run.
+                // The same shards always produce the same run id.
                 ID_TIME.format(started) + "-"
                         + Digests.sha256(parts.stream().map(Run::id).sorted().collect(Collectors.joining("\n")))
                                 .substring(0, 6),
@@ -198,14 +202,14 @@ public record Merge(Run run, List<String> split) {
         return digests.size() == 1 ? digests.getFirst() : Digests.sha256(String.join("\n", digests));
     }
 
-    /** What most often is the same everywhere; of many machines the first three. */
+    /** Lists the distinct values, usually just one and at most three. */
     private static String all(List<Run> parts, Function<Run.Context, String> of) {
         List<String> different =
                 parts.stream().map(Run::context).map(of).distinct().sorted().toList();
         return Plural.list(different, 3);
     }
 
-    /** {@code pve2} before {@code pve10}. */
+    /** Sorts by name in natural order: {@code pve2} before {@code pve10}. */
     private static <T> List<T> sorted(Collection<T> all, Function<T, String> nameOf) {
         Map<String, String> keys = new HashMap<>();
         all.forEach(one -> keys.computeIfAbsent(
@@ -223,7 +227,9 @@ public record Merge(Run run, List<String> split) {
 
     private record Key(String name, String id) {}
 
-    /** A cluster whose CA nobody could read is the only one of its name, where there is only one. */
+    /**
+     * Returns the cluster's key. If its CA could not be read, uses the id of the only cluster with that name, if any.
+     */
     private static Key key(ClusterResult cluster, List<Run> parts) {
         if (cluster.id().isPresent()) {
             return new Key(cluster.name(), cluster.id().get());
@@ -259,8 +265,9 @@ public record Merge(Run run, List<String> split) {
     }
 
     /**
-     * What fails in one part fails, unless another passes what members can only tell together. Of what passes in each part
-     * nobody knows whether the parts agree, unless one member can tell it for all.
+     * Merges a cluster finding. A failure in one shard is a failure, unless another shard passes a check that requires
+     * all members together. If all shards pass, the result is unknown because the members were not compared, unless one
+     * member is enough to evaluate the check.
      */
     private static Finding finding(List<Finding> told, Checks checks) {
         Finding first = told.getFirst();
@@ -290,7 +297,7 @@ public record Merge(Run run, List<String> split) {
                 severity,
                 Finding.Status.UNKNOWN,
                 contradicted
-                        ? "its members were asked in different shards, and not compared with each other (%s)"
+                        ? "the cluster members were scanned in different shards and could not be compared (%s)"
                                 .formatted(messages)
                         : messages,
                 "",
@@ -308,7 +315,7 @@ public record Merge(Run run, List<String> split) {
         return told.stream().map(Finding::groupingKey).distinct().count() == 1;
     }
 
-    /** The worst failure, with what the others say. */
+    /** Returns the worst failure, combined with the details of the others. */
     private static Finding failed(List<Finding> failing) {
         Finding worst = failing.stream()
                 .max(Comparator.comparing((Finding finding) -> finding.status() == Finding.Status.FAIL)
@@ -344,7 +351,7 @@ public record Merge(Run run, List<String> split) {
                 .toList();
     }
 
-    // ------------------------------------------------------------------ what is said of the whole
+    // ------------------------------------------------------------------ waivers and discovery
 
     private static List<WaiverReview> waivers(Run run, List<Run> parts, Checks checks) {
         Map<Waiver, Set<String>> holders = new LinkedHashMap<>();
@@ -355,7 +362,7 @@ public record Merge(Run run, List<String> split) {
                                 .add(node.name()));
             }
         }
-        // Where a pattern selected the hosts, there may be others, which nobody knows here.
+        // If a pattern selected the hosts, the inventory may contain others that are not known here.
         Stream<String> others = run.context().limit().isEmpty() ? Stream.empty() : Stream.of("");
         return WaiverReview.of(
                 holders,
@@ -374,7 +381,7 @@ public record Merge(Run run, List<String> split) {
         if (found.isEmpty()) {
             return run;
         }
-        // A member that another shard asked has told it itself.
+        // A member that another shard scanned is not missing.
         Set<List<String>> present = run.nodes().stream()
                 .flatMap(node -> node.facts().map(NodeFacts::hostname).stream()
                         .map(name -> List.of(node.cluster().orElse(""), name)))

@@ -7,17 +7,17 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One node after a run.
+ * The result of a run for one node.
  *
- * @param name in the inventory
- * @param address that was reached, or that was tried
- * @param cluster the name of its cluster; empty when standalone or not known
- * @param state how far the visit came
- * @param error why it went no further
- * @param facts what the node is; empty when it was not read
- * @param durationMillis from the start of the visit to its end
- * @param findings in the catalogue's order
- * @param changes what a fix planned or did; empty after a scan
+ * @param name the inventory name
+ * @param address the address that was used or tried
+ * @param cluster the cluster name; empty if standalone or unknown
+ * @param state whether the node could be read
+ * @param error why the node could not be read
+ * @param facts the node facts; empty if the node was not read
+ * @param durationMillis the total time spent on the node
+ * @param findings the findings in catalog order
+ * @param changes the changes that a fix planned or applied; empty after a scan
  */
 public record NodeResult(
         String name,
@@ -35,28 +35,28 @@ public record NodeResult(
         changes = List.copyOf(changes);
     }
 
-    /** The same with what a fix planned or did. */
+    /** Returns a copy with these changes. */
     public NodeResult withChanges(List<AppliedChange> made) {
         return new NodeResult(name, address, cluster, state, error, facts, durationMillis, findings, made);
     }
 
-    /** The same with other findings. */
+    /** Returns a copy with these findings. */
     public NodeResult withFindings(List<Finding> found) {
         return new NodeResult(name, address, cluster, state, error, facts, durationMillis, found, changes);
     }
 
-    /** How far the visit came. */
+    /** Whether the node could be read. */
     public enum State {
         OK,
         UNREACHABLE,
         ERROR;
 
-        /** As reports spell it. */
+        /** Returns the name used in reports. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** What stopped a visit, and in which phase. */
+    /** The error that stopped the work on a node, and its phase. */
     public record Trouble(Phase phase, String message) {}
 }

@@ -10,18 +10,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A finished run: what the views and reports are made from.
+ * A finished run, the input for views and reports.
  *
- * @param id unique, sorts by time
- * @param command the verb
- * @param startedAt when it began
- * @param finishedAt when it ended
- * @param context who ran it, from where, on what
- * @param checks the selected checks' ids, in the catalogue's order
- * @param nodes in inventory order
- * @param clusters in the order of their first members
- * @param waivers what became of each waiver of the policies
- * @param discovery the inventory against the clusters' own member lists; only where that was asked for
+ * @param id a unique id that sorts by time
+ * @param command the command name
+ * @param startedAt the start time
+ * @param finishedAt the end time
+ * @param context the operator, controller and inputs
+ * @param checks the ids of the selected checks, in catalog order
+ * @param nodes the nodes in inventory order
+ * @param clusters the clusters in the order of their first members
+ * @param waivers the state of each waiver in the policies
+ * @param discovery the comparison of the inventory with cluster membership, if requested
  */
 public record Run(
         String id,
@@ -35,7 +35,7 @@ public record Run(
         List<WaiverReview> waivers,
         Optional<Comparison> discovery) {
 
-    /** A run without waivers that did not compare the inventory with the clusters. */
+    /** Creates a run without waivers or discovery results. */
     public Run(
             String id,
             String command,
@@ -49,7 +49,7 @@ public record Run(
     }
 
     public Run {
-        // As reports have it: what comes out of a store is what went in.
+        // Use the precision of reports, so that a stored run equals the original.
         startedAt = startedAt.truncatedTo(ChronoUnit.MILLIS);
         finishedAt = finishedAt.truncatedTo(ChronoUnit.MILLIS);
         checks = List.copyOf(checks);
@@ -58,26 +58,28 @@ public record Run(
         waivers = List.copyOf(waivers);
     }
 
-    /** The same with what became of the policies' waivers. */
+    /** Returns a copy with these waiver reviews. */
     public Run withWaivers(List<WaiverReview> reviewed) {
         return new Run(id, command, startedAt, finishedAt, context, checks, nodes, clusters, reviewed, discovery);
     }
 
-    /** The same with a comparison of the inventory with the clusters. */
+    /** Returns a copy with these discovery results. */
     public Run withDiscovery(Comparison found) {
         return new Run(
                 id, command, startedAt, finishedAt, context, checks, nodes, clusters, waivers, Optional.of(found));
     }
 
     /**
-     * @param version of holdfast
+     * The metadata of a run.
+     *
+     * @param version the holdfast version
      * @param operator the local user
      * @param controller this machine's name
-     * @param inventory the sources as they were given
-     * @param policyDigest SHA-256 of the merged policies
-     * @param limit the host pattern; empty for all
-     * @param series what runs of the same kind share: the runs that a trend and {@code --since last} compare
-     * @param shard which part of a run this is; empty for a whole one
+     * @param inventory the inventory sources as given
+     * @param policyDigest the SHA-256 of the merged policies
+     * @param limit the host pattern; empty for all hosts
+     * @param series groups the runs that trends and {@code --since last} compare
+     * @param shard the shard; empty for a complete run
      */
     public record Context(
             String version,
@@ -89,7 +91,7 @@ public record Run(
             String series,
             Optional<Shard> shard) {
 
-        /** Of a whole run. */
+        /** Creates the context of a complete run. */
         public Context(
                 String version,
                 String operator,
@@ -105,20 +107,20 @@ public record Run(
             inventory = List.copyOf(inventory);
         }
 
-        /** The same for a part of the run. */
+        /** Returns a copy for one shard. */
         public Context of(Shard part) {
             return new Context(
                     version, operator, controller, inventory, policyDigest, limit, series, Optional.of(part));
         }
     }
 
-    /** The same with other nodes and clusters. */
+    /** Returns a copy with these nodes and clusters. */
     public Run with(List<NodeResult> otherNodes, List<ClusterResult> otherClusters) {
         return new Run(
                 id, command, startedAt, finishedAt, context, checks, otherNodes, otherClusters, waivers, discovery);
     }
 
-    /** What it tells of some of its nodes, and of the clusters that they are in. */
+    /** Returns a copy limited to these nodes and their clusters. */
     public Run only(Set<String> names) {
         return with(
                 nodes.stream().filter(node -> names.contains(node.name())).toList(),
@@ -127,14 +129,13 @@ public record Run(
                         .toList());
     }
 
-    /** Every finding of nodes and clusters. */
+    /** Returns all node and cluster findings. */
     public Stream<Finding> findings() {
         return Stream.concat(
                 nodes.stream().flatMap(node -> node.findings().stream()),
                 clusters.stream().flatMap(cluster -> cluster.findings().stream()));
     }
 
-    /** How many findings came out how. */
     public Counts counts() {
         return Counts.of(this);
     }
@@ -148,8 +149,8 @@ public record Run(
     }
 
     /**
-     * The exit code: 3 before 1 before 0; 4 and 5 belong to fixes. A difference between inventory and clusters is a 1
-     * whatever {@code failOn} is: it has no severity. So is a failure whose waiver has expired: somebody promised.
+     * Returns the exit code. 3 takes precedence over 1; 4 and 5 are reserved for fixes. An inventory mismatch, which
+     * has no severity, and a failure with an expired waiver both give 1 regardless of {@code failOn}.
      */
     public int exitCode(Severity failOn) {
         if (isUnknown()) {
@@ -162,8 +163,8 @@ public record Run(
     }
 
     /**
-     * The same where drift is a failure, and what fails as before is none, unless somebody promised that it would not.
-     * What could not be told is not known to be as it was.
+     * Returns the exit code when only drift counts as a failure. Existing failures are ignored unless their waiver has
+     * expired. An unknown result still gives 3, because it may hide drift.
      */
     public int exitCodeByDrift(boolean drifted) {
         return isUnknown()

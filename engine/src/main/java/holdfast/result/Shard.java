@@ -5,16 +5,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One of several runs that have the nodes of one run among them.
+ * One of several runs that divide the nodes of a scan among them.
  *
- * @param number which one, from 1
- * @param count how many there are
- * @param hosts how many hosts all of them have together
- * @param round the name that all of them were given; empty for none
+ * @param number the shard number, starting at 1
+ * @param count the number of shards
+ * @param hosts the total number of hosts in all shards
+ * @param round the name shared by all shards; empty for none
  */
 public record Shard(int number, int count, int hosts, String round) {
 
-    /** More would hardly have a node each. */
+    /** The maximum number of shards. With more, many would have no nodes. */
     public static final int MOST = 1000;
 
     private static final Pattern LABEL = Pattern.compile("([1-9]\\d{0,3})/([1-9]\\d{0,3})");
@@ -23,12 +23,12 @@ public record Shard(int number, int count, int hosts, String round) {
         this(number, count, hosts, "");
     }
 
-    /** The same as a part of this round. */
+    /** Returns a copy that belongs to this round. */
     public Shard in(String name) {
         return new Shard(number, count, hosts, name);
     }
 
-    /** The one that {@code 3/8} stands for; empty where the text is none. */
+    /** Parses a label such as {@code 3/8}; empty if it is invalid. */
     public static Optional<Shard> of(String label, int hosts) {
         Matcher matcher = LABEL.matcher(label);
         if (!matcher.matches()) {
@@ -38,12 +38,12 @@ public record Shard(int number, int count, int hosts, String round) {
         return shard.number <= shard.count && shard.count <= MOST ? Optional.of(shard) : Optional.empty();
     }
 
-    /** The same of so many hosts. */
+    /** Returns a copy with this total number of hosts. */
     public Shard among(int all) {
         return new Shard(number, count, all, round);
     }
 
-    /** Such as {@code 3/8}. */
+    /** Returns a label such as {@code 3/8}. */
     public String label() {
         return number + "/" + count;
     }

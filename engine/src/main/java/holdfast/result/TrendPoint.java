@@ -3,10 +3,10 @@ package holdfast.result;
 import java.time.Instant;
 
 /**
- * One run of a series, as a trend shows it.
+ * One run in a trend.
  *
- * @param run its id
- * @param at when it began
- * @param counts how many findings came out how
+ * @param run the run id
+ * @param at the start time
+ * @param counts the finding counts
  */
 public record TrendPoint(String run, Instant at, Counts counts) {}

@@ -16,47 +16,52 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What became of a waiver in a run.
+ * The state of a waiver after a run.
  *
- * @param waiver as the policy has it
- * @param state whether it is of use
- * @param findings how many failures it accepts, or would accept had it not expired
+ * @param waiver the waiver from the policy
+ * @param state whether the waiver is in use
+ * @param findings the number of failures that it covers, or would cover if it had not expired
  * @param message one sentence
  */
 public record WaiverReview(Waiver waiver, State state, int findings, String message) {
 
-    /** Whether a waiver is of use. */
+    /** Whether a waiver is in use. */
     public enum State {
-        /** It accepts a failure. */
+        /** The waiver covers a failure. */
         USED,
-        /** Its last day has passed. */
+        /** The expiry date has passed. */
         EXPIRED,
-        /** What it names was asked and does not fail. */
+        /** The waived checks were evaluated and do not fail. */
         UNNEEDED,
-        /** No check, or no node or cluster, has such a name. */
+        /** The waiver matches no check, or no node or cluster. */
         UNMATCHED,
-        /** What it names was not selected or could not be told. */
+        /** The waived checks were not selected or have unknown results. */
         UNTOLD;
 
-        /** As reports spell it. */
+        /** Returns the name used in machine-readable reports. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
+
+        /** Returns the name shown to users. */
+        public String displayName() {
+            return this == UNTOLD ? "not evaluated" : label();
+        }
     }
 
-    /** Whether somebody has to do something about it. */
+    /** Whether the waiver should be renewed, corrected or removed. */
     public boolean needsAttention() {
         return state == State.EXPIRED || state == State.UNNEEDED || state == State.UNMATCHED;
     }
 
     /**
-     * What became of each waiver.
+     * Reviews each waiver.
      *
      * @param assignments the selected nodes with their policies
-     * @param nodes what came out of them
-     * @param clusters what came out of their clusters
-     * @param known every check's id and every host's name, selected or not
-     * @param today the day that expiries are compared with, UTC
+     * @param nodes the node results
+     * @param clusters the cluster results
+     * @param known all check ids and host names, selected or not
+     * @param today the UTC date to compare expiry dates with
      */
     public static List<WaiverReview> of(
             List<Assignment> assignments,
@@ -74,7 +79,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
         return of(where, nodes, clusters, known, today);
     }
 
-    /** The same by the nodes whose policies have each waiver. */
+    /** Reviews each waiver, given the nodes whose policies contain it. */
     static List<WaiverReview> of(
             Map<Waiver, Set<String>> where,
             List<NodeResult> nodes,
@@ -87,10 +92,10 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
     }
 
     /**
-     * Every name that a waiver may mean.
+     * All names that a waiver can refer to.
      *
-     * @param checks every check's id
-     * @param hosts the whole inventory's hosts
+     * @param checks all check ids
+     * @param hosts all hosts in the inventory
      */
     public record Known(Collection<String> checks, Collection<String> hosts) {}
 
@@ -126,7 +131,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                     waiver,
                     State.UNNEEDED,
                     0,
-                    "expired after %s, and another waiver accepts the same: remove it".formatted(waiver.expires()));
+                    "expired after %s and is superseded by another waiver: remove it".formatted(waiver.expires()));
         }
         if (waiver.expiredOn(today) && !findings.isEmpty()) {
             return new WaiverReview(
@@ -137,39 +142,40 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                             .formatted(
                                     waiver.expires(),
                                     failing > 0
-                                            ? "%d of what it accepted still %s: mend it, or have %s renew it"
+                                            ? "%d %s: apply a fix, or have %s renew the waiver"
                                                     .formatted(
                                                             failing,
-                                                            Plural.of(failing, "fails", "fail"),
+                                                            Plural.of(
+                                                                    failing, "check still fails", "checks still fail"),
                                                             waiver.owner())
                                             : unknown
-                                                    ? "what it accepted could not be told"
-                                                    : "nothing that it accepted fails any more: remove it"));
+                                                    ? "the result of the waived check is unknown"
+                                                    : "the waived check no longer fails: remove the waiver"));
         }
         if (failing > 0) {
             return new WaiverReview(
                     waiver,
                     State.USED,
                     failing,
-                    "accepts %s until %s".formatted(Plural.count(failing, "failure"), waiver.expires()));
+                    "covers %s until %s".formatted(Plural.count(failing, "failure"), waiver.expires()));
         }
         if (none(known.checks(), waiver::isAbout)) {
             return new WaiverReview(
                     waiver,
                     State.UNMATCHED,
                     0,
-                    "matches nothing: there is no check '%s'%s"
+                    "matches nothing: no check is named '%s'%s"
                             .formatted(waiver.check(), Problems.hint(waiver.check(), known.checks())));
         }
         boolean noSuchNode = none(known.hosts(), host -> waiver.names(List.of(host)))
                 && clusters.stream().noneMatch(cluster -> waiver.names(List.of(cluster.name())));
-        // A cluster that was not selected has a name that nobody knows.
+        // The names of clusters that were not selected are not known.
         if (noSuchNode && holders.containsAll(known.hosts()) && nodes.stream().allMatch(WaiverReview::read)) {
             return new WaiverReview(
                     waiver,
                     State.UNMATCHED,
                     0,
-                    "matches nothing: no node or cluster is called %s%s"
+                    "matches nothing: no node or cluster is named %s%s"
                             .formatted(
                                     String.join(" or ", waiver.nodes()),
                                     waiver.nodes().size() == 1
@@ -177,9 +183,8 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                                             : ""));
         }
         return unknown
-                ? new WaiverReview(waiver, State.UNTOLD, 0, "what it accepts was not asked, or could not be told")
-                : new WaiverReview(
-                        waiver, State.UNNEEDED, 0, "matches no failure: what it accepted does not fail (any more)");
+                ? new WaiverReview(waiver, State.UNTOLD, 0, "the waived check was not run, or its result is unknown")
+                : new WaiverReview(waiver, State.UNNEEDED, 0, "not needed: the waived check does not fail");
     }
 
     private static boolean read(NodeResult node) {

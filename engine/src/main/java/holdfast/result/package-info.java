@@ -1,4 +1,4 @@
-/** A finished run as plain data: what reports, the history and news are made of. */
+/** A finished run as plain data, used by reports, the history and notifications. */
 @NullMarked
 package holdfast.result;
 

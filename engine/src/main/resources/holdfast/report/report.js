@@ -6,15 +6,15 @@
   const form = byId('filter');
   const boxes = all('input[type=checkbox]', form);
 
-  // ---------------------------------------------------------------- the reader's own time
+  // ---------------------------------------------------------------- local time
   all('time').forEach(function (time) {
     const at = new Date(time.getAttribute('datetime'));
     if (isNaN(at) || at.getTimezoneOffset() === 0) { return; }
-    time.insertAdjacentText('afterend', ' (' + at.toLocaleString([], { dateStyle: 'full', timeStyle: 'short' }) + ' here)');
+    time.insertAdjacentText('afterend', ' (' + at.toLocaleString([], { dateStyle: 'full', timeStyle: 'short' }) + ' local time)');
   });
 
-  // ---------------------------------------------------------------- what the page is made of
-  // A case is what a cell of the heat map leads to: a finding of one or more nodes, or a node that did not answer.
+  // ---------------------------------------------------------------- page model
+  // A case is the target of a heat map cell: a finding on one or more nodes, or an unreachable node.
   const cases = all('.case').map(function (element) {
     const article = element.closest('.check');
     const group = element.closest('.group');
@@ -28,7 +28,7 @@
   });
   const numbers = new Map();
   cases.forEach(function (one, at) { numbers.set('#' + one.element.id, at); });
-  // Where a cell is no link, what came out is the first case of its check that came out so.
+  // A cell without a link refers to the first case of its check that has the same status.
   const quiet = new Map();
   cases.forEach(function (one, at) {
     const key = one.article === null ? '' : '#' + one.article.id + one.status;
@@ -49,7 +49,7 @@
     return link === null ? quiet.get(columnLinks[x - 1] + cell.textContent.trim()) : numbers.get(link.getAttribute('href'));
   }
 
-  // Read when it is first needed: of a large fleet it is a hundred thousand cells.
+  // Built lazily, because a large fleet has 100,000 cells.
   function read() {
     if (map !== null) { return; }
     map = { rows: [], columns: [], cells: [], nodes: [] };
@@ -80,7 +80,7 @@
     });
   }
 
-  // ---------------------------------------------------------------- the filter
+  // ---------------------------------------------------------------- filter
   function chosen(name) {
     return boxes.filter(function (box) { return box.name === name && box.checked; }).map(function (box) { return box.value; });
   }
@@ -137,8 +137,8 @@
       show(fold, fold.querySelector('.case:not([hidden])') !== null);
     });
     articles.forEach(function (article) { show(article, some.has(article)); });
-    const silent = byId('silent');
-    if (silent !== null) { show(silent, silent.querySelector('.case:not([hidden])') !== null); }
+    const unreachable = byId('silent');
+    if (unreachable !== null) { show(unreachable, unreachable.querySelector('.case:not([hidden])') !== null); }
     show(byId('none'), shown === 0);
     const nodes = heat(nodeFits, area !== '' || words.length > 0 || !anySeverity);
     byId('count').textContent = shown === cases.length && nodes === map.nodes.length
@@ -147,12 +147,12 @@
         + nodes.toLocaleString('en') + ' of ' + plural(map.nodes.length, 'node');
   }
 
-  // Rows and columns in which nothing fits are left out, other cells are pale; answers how many nodes are left.
+  // Hides rows and columns without a match, dims other non-matching cells, and returns the number of visible nodes.
   function heat(nodeFits, narrow) {
     if (grid === null) { return 0; }
     const rows = map.rows.map(function () { return false; });
     const columns = map.columns.map(function () { return false; });
-    const asked = new Set();
+    const evaluated = new Set();
     map.cells.forEach(function (line, y) {
       line.forEach(function (cell, x) {
         if (cell.number < 0) { return; }
@@ -161,7 +161,7 @@
         if (fits) {
           rows[y] = true;
           columns[x] = true;
-          if (one.article !== null) { asked.add(flipped ? y : x); }
+          if (one.article !== null) { evaluated.add(flipped ? y : x); }
         }
         if (cell.dim === fits) {
           cell.dim = !fits;
@@ -169,9 +169,9 @@
         }
       });
     });
-    // A node that did not answer tells nothing of a check: that alone keeps no check in sight.
+    // An unreachable node has no check results, so it does not keep a check visible.
     if (narrow) {
-      (flipped ? rows : columns).forEach(function (kept, at, list) { list[at] = kept && asked.has(at); });
+      (flipped ? rows : columns).forEach(function (kept, at, list) { list[at] = kept && evaluated.has(at); });
     }
     map.columns.forEach(function (column) {
       if (column.shown === columns[column.at]) { return; }
@@ -211,7 +211,7 @@
     }, 150);
   }
 
-  // ---------------------------------------------------------------- the address
+  // ---------------------------------------------------------------- URL fragment
   function fromAddress() {
     const hash = location.hash.slice(1);
     if (hash.indexOf('=') === -1) {
@@ -243,8 +243,8 @@
     if (target.hasAttribute('tabindex')) { target.focus({ preventScroll: true }); }
   }
 
-  // ---------------------------------------------------------------- the heat map by keyboard
-  // One stop for the Tab key instead of thousands; arrows, Home and End lead from cell to cell.
+  // ---------------------------------------------------------------- keyboard navigation in the heat map
+  // Use one tab stop instead of thousands. The arrow keys, Home and End move between cells.
   let stop = null;
   function keepStop() {
     if (stop !== null && stop.closest('[hidden]') === null) { return; }
@@ -255,7 +255,7 @@
   function step(cell, key) {
     const row = cell.parentElement;
     const vertical = key === 'ArrowUp' || key === 'ArrowDown';
-    // Cells without a link are stepped over.
+    // Cells without a link are skipped.
     const line = (vertical
       ? all('tbody tr:not(.area)', grid).filter(function (each) { return each.closest('[hidden]') === null; })
         .map(function (each) { return each.cells[cell.cellIndex]; })
@@ -305,7 +305,7 @@
     });
   }
 
-  // ---------------------------------------------------------------- folding
+  // ---------------------------------------------------------------- collapsing
   const folds = all('details.fold, details.framework');
   function fold(open) {
     folds.forEach(function (each) { each.open = open; });
@@ -314,7 +314,7 @@
   byId('fold').addEventListener('click', function () { fold(false); });
   byId('unfold').addEventListener('click', function () { fold(true); });
   let before = null;
-  // On paper is what is wrong, in full, and the table of what is well: why it matters fills a book.
+  // Print all findings and the table of passed checks, but omit the lengthy explanations.
   window.addEventListener('beforeprint', function () {
     before = folds.map(function (each) { return each.open; });
     folds.forEach(function (each) { each.open = each.matches('.more, .quiet'); });
@@ -330,10 +330,10 @@
   window.addEventListener('hashchange', fromAddress);
   document.addEventListener('click', function (event) {
     const link = event.target.closest('a[href^="#"]');
-    // A second time the address does not change.
+    // Clicking the same link again does not fire hashchange.
     if (link !== null && link.getAttribute('href') === location.hash) { reveal(location.hash.slice(1)); }
   });
-  // ---------------------------------------------------------------- a phone shows rows as cards, with the columns' names
+  // ---------------------------------------------------------------- labeled cards instead of rows on phones
   all('table:not(.grid)').forEach(function (table) {
     const names = all('thead th', table).map(function (head) { return head.textContent; });
     all('tbody tr', table).forEach(function (row) {

@@ -8,18 +8,18 @@ import holdfast.text.Clean;
 import java.io.StringWriter;
 import java.time.temporal.ChronoUnit;
 
-/** What is different between two runs, as {@code holdfast.drift/1}; also a part of a report. */
+/** Renders the differences between two runs as {@code holdfast.drift/1}, standalone or as part of a report. */
 public final class DriftReport {
 
-    /** The schema's name, and the value of the field {@code schema}. */
+    /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.drift/1";
 
-    /** Where the JSON Schema stands on the class path. */
+    /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/report/drift-1.schema.json";
 
     private DriftReport() {}
 
-    /** The comparison with line breaks and a final line feed; {@code run} is the later run's id. */
+    /** Renders the comparison, pretty-printed with a trailing newline. {@code run} is the id of the later run. */
     public static String render(String run, Drift drift) {
         StringWriter text = new StringWriter();
         JsonContainer.write(text, true, json -> {

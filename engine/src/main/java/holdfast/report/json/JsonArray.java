@@ -2,7 +2,7 @@ package holdfast.report.json;
 
 import tools.jackson.core.JsonGenerator;
 
-/** An array that is being written. */
+/** A streaming JSON array writer. */
 final class JsonArray extends JsonContainer {
 
     JsonArray(JsonGenerator out) {

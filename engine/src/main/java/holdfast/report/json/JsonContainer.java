@@ -12,8 +12,8 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.util.DefaultPrettyPrinter;
 
 /**
- * An object or array that is being written, in the order of the calls: it ends when its parent gets the next value. Nothing is
- * kept, and Jackson's mapper is not needed, whose classes are a tenth of what a scan of one node takes.
+ * A streaming writer for a JSON object or array. It is closed when its parent receives the next value. Nothing is
+ * buffered, and it avoids Jackson's mapper, whose class loading takes a tenth of a single-node scan.
  */
 abstract sealed class JsonContainer permits JsonObject, JsonArray {
 
@@ -37,7 +37,7 @@ abstract sealed class JsonContainer permits JsonObject, JsonArray {
         this.out = out;
     }
 
-    /** Writes one object; the writer is flushed and stays open. */
+    /** Writes one object. The writer is flushed but not closed. */
     static void write(Writer out, boolean lineBreaks, Consumer<JsonObject> filler) {
         try (JsonGenerator json = FACTORY.createGenerator(lineBreaks ? WITH_LINE_BREAKS : ON_ONE_LINE, out)) {
             json.writeStartObject();
@@ -47,17 +47,17 @@ abstract sealed class JsonContainer permits JsonObject, JsonArray {
         }
     }
 
-    /** An object on one line. */
+    /** Renders an object on one line. */
     static String text(Consumer<JsonObject> filler) {
         StringWriter text = new StringWriter();
         write(text, false, filler);
         return text.toString();
     }
 
-    /** Where the next value goes; what was begun in here before ends. */
+    /** Closes the open child, if any, and returns the generator for the next value. */
     final JsonGenerator next() {
         if (ended) {
-            throw new IllegalStateException("its parent has gone on already");
+            throw new IllegalStateException("the JSON container is already closed");
         }
         if (last != null) {
             last.end();

@@ -3,7 +3,7 @@ package holdfast.report.json;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** An object that is being written. */
+/** A streaming JSON object writer. */
 final class JsonObject extends JsonContainer {
 
     JsonObject(JsonGenerator out) {

@@ -18,23 +18,23 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A report in parts, each a compact JSON text: the head, one for each node and cluster without its findings, one for
- * each finding. A run that was taken apart and put together again renders to the same {@link JsonReport}.
+ * Splits a report into compact JSON parts: the header, each node and cluster without its findings, and each finding. A
+ * run that is split and reassembled renders to the same {@link JsonReport}.
  */
 public final class JsonParts {
 
     private JsonParts() {}
 
     /**
-     * The whole report on one line, with a final line feed; as {@link JsonReport#render(Run)} else. The stream stays open.
+     * Like {@link JsonReport#render(Run)}, but on one line with a trailing newline. The stream is not closed.
      *
-     * @throws java.io.UncheckedIOException when it cannot be written
+     * @throws java.io.UncheckedIOException if writing fails
      */
     public static void line(Run run, OutputStream out) {
         JsonReport.write(run, Optional.empty(), new OutputStreamWriter(out, StandardCharsets.UTF_8), false);
     }
 
-    /** All but nodes and clusters: who ran what, the counts, the waivers, and what a discovery found. */
+    /** Renders everything except nodes and clusters: run metadata, counts, waivers and discovery results. */
     public static String head(Run run) {
         return JsonContainer.text(json -> {
             JsonReport.run(json.putObject("run"), run);
@@ -44,28 +44,28 @@ public final class JsonParts {
         });
     }
 
-    /** A node with the ids of its checks in place of its findings, and without how long the visit took. */
+    /** Renders a node without its duration and with check ids instead of findings. */
     public static String node(NodeResult node) {
         return JsonContainer.text(json -> JsonReport.node(json, node, false));
     }
 
-    /** A cluster with the ids of its checks in place of its findings. */
+    /** Renders a cluster with check ids instead of findings. */
     public static String cluster(ClusterResult cluster) {
         return JsonContainer.text(json -> JsonReport.cluster(json, cluster, false));
     }
 
-    /** A finding as a report has it. */
+    /** Renders a finding as it appears in a report. */
     public static String finding(Finding finding) {
         return JsonContainer.text(json -> JsonReport.finding(json, finding));
     }
 
     /**
-     * The run of a head, without nodes and clusters.
+     * Parses a header into a run without nodes and clusters.
      *
-     * @throws JsonReader.NoReport when it is none
+     * @throws JsonReader.NoReport if the header is invalid
      */
     public static Run run(String head) throws JsonReader.NoReport {
-        return read(head, "the head of a report", root -> {
+        return read(head, "a valid report header", root -> {
             ObjectNode json = (ObjectNode) root.json();
             json.putArray("nodes");
             json.putArray("clusters");
@@ -74,9 +74,9 @@ public final class JsonParts {
     }
 
     /**
-     * The run of a head with its nodes and clusters.
+     * Parses a header into a run with these nodes and clusters.
      *
-     * @throws JsonReader.NoReport when it is none
+     * @throws JsonReader.NoReport if the header is invalid
      */
     public static Run run(String head, List<NodeResult> nodes, List<ClusterResult> clusters)
             throws JsonReader.NoReport {
@@ -84,12 +84,12 @@ public final class JsonParts {
     }
 
     /**
-     * The counts of a head.
+     * Parses the counts in a header.
      *
-     * @throws JsonReader.NoReport when it has none
+     * @throws JsonReader.NoReport if they are missing
      */
     public static Counts counts(String head) throws JsonReader.NoReport {
-        return read(head, "the head of a report", root -> {
+        return read(head, "a valid report header", root -> {
             JsonReader.Value summary = root.at("summary");
             Map<Finding.Status, Integer> byStatus = new EnumMap<>(Finding.Status.class);
             for (Finding.Status status : Finding.Status.values()) {
@@ -110,22 +110,22 @@ public final class JsonParts {
     }
 
     /**
-     * The ids of the checks of a node or cluster, in the order of its findings.
+     * Parses the check ids of a node or cluster, in the order of its findings.
      *
-     * @throws JsonReader.NoReport when it is neither
+     * @throws JsonReader.NoReport if the text is neither
      */
     public static List<String> checks(String nodeOrCluster) throws JsonReader.NoReport {
-        return read(nodeOrCluster, "a node or cluster", root -> root.texts("findings"));
+        return read(nodeOrCluster, "a valid node or cluster", root -> root.texts("findings"));
     }
 
     /**
-     * A node with its findings.
+     * Parses a node and adds its findings.
      *
-     * @param durationMillis how long the visit took
-     * @throws JsonReader.NoReport when it is none
+     * @param durationMillis the time spent on the node
+     * @throws JsonReader.NoReport if the text is not a node
      */
     public static NodeResult node(String text, long durationMillis, List<Finding> findings) throws JsonReader.NoReport {
-        NodeResult read = read(text, "a node", root -> {
+        NodeResult read = read(text, "a valid node", root -> {
             ObjectNode json = (ObjectNode) root.json();
             json.put("durationMs", 0);
             json.putArray("findings");
@@ -144,12 +144,12 @@ public final class JsonParts {
     }
 
     /**
-     * A cluster with its findings.
+     * Parses a cluster and adds its findings.
      *
-     * @throws JsonReader.NoReport when it is none
+     * @throws JsonReader.NoReport if the text is not a cluster
      */
     public static ClusterResult cluster(String text, List<Finding> findings) throws JsonReader.NoReport {
-        return read(text, "a cluster", root -> {
+        return read(text, "a valid cluster", root -> {
                     ((ObjectNode) root.json()).putArray("findings");
                     return JsonReader.cluster(root);
                 })
@@ -161,11 +161,11 @@ public final class JsonParts {
         try {
             JsonReader.Value root = new JsonReader.Value(JsonReader.MAPPER.readTree(text), "");
             if (!root.json().isObject()) {
-                throw new JsonReader.NoReport("it is not %s: it is no JSON object".formatted(what));
+                throw new JsonReader.NoReport("not %s: expected a JSON object".formatted(what));
             }
             return reader.apply(root);
         } catch (JacksonException | JsonReader.Missing e) {
-            throw new JsonReader.NoReport("it is not %s: %s".formatted(what, e.getMessage()));
+            throw new JsonReader.NoReport("not %s: %s".formatted(what, e.getMessage()));
         }
     }
 }

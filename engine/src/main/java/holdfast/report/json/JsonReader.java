@@ -41,20 +41,20 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
 /**
- * Reads what {@link JsonReport} wrote, from this version or an older one. What a fix would do is not in a report, so a
- * run that was read has findings without remedies; all else comes back as it was.
+ * Reads reports that {@link JsonReport} wrote in this or an older version. Reports do not contain remedies, so the
+ * findings have none; everything else is restored.
  */
 public final class JsonReader {
 
-    /** Without any settings. */
+    /** A mapper with default settings. */
     public static final JsonMapper MAPPER = JsonMapper.builder().build();
 
-    /** Reads one value of several. */
+    /** Reads one value from the middle of a stream. */
     private static final ObjectReader VALUES = MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private JsonReader() {}
 
-    /** Somebody's text is no report; the message says why, and where in it. */
+    /** Thrown if the input is not a valid report. The message gives the reason and the location. */
     public static final class NoReport extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -62,22 +62,22 @@ public final class JsonReader {
             super(message);
         }
 
-        /** The message, never null. */
+        /** Returns the message, never null. */
         public String why() {
             return String.valueOf(getMessage());
         }
     }
 
-    /** Reports of runs, read piece by piece; findings that say the same are there once, in however many reports. */
+    /** Reads reports incrementally. Equal findings are shared across all reports. */
     public static final class Reports {
 
         private final Map<Finding, Finding> findings = new HashMap<>();
 
         /**
-         * The run of a report.
+         * Reads the run in a report.
          *
-         * @throws NoReport when it is not JSON, of another schema, or lacks what the schema requires
-         * @throws IOException when it cannot be read
+         * @throws NoReport if the input is not JSON, has another schema or lacks a required field
+         * @throws IOException if reading fails
          */
         public Run run(Reader text) throws NoReport, IOException {
             ObjectNode head = MAPPER.createObjectNode();
@@ -98,13 +98,13 @@ public final class JsonReader {
                                 continue;
                             }
                         } catch (Missing e) {
-                            // What it is not at all is told first.
+                            // Defer this error: invalid JSON or a wrong schema is reported first.
                             missing = missing.or(() -> Optional.of(e));
                         }
                         head.putArray(field);
                     }
                     if (parser.nextToken() != null) {
-                        throw new NoReport("it is not JSON: something follows its end");
+                        throw new NoReport("invalid JSON: unexpected content after the end of the document");
                     }
                 } else {
                     VALUES.readTree(parser);
@@ -112,14 +112,15 @@ public final class JsonReader {
             } catch (JacksonIOException e) {
                 throw e.getCause();
             } catch (JacksonException e) {
-                throw new NoReport("it is not JSON: " + Clean.line(e.getOriginalMessage(), 200));
+                throw new NoReport("invalid JSON: " + Clean.line(e.getOriginalMessage(), 200));
             }
             String schema = head.path("schema").asString("");
             if (!schema.equals(JsonReport.SCHEMA)) {
                 throw new NoReport(
                         schema.isEmpty()
-                                ? "it has no field schema, so it is no report of holdfast"
-                                : "its schema is %s, not %s".formatted(Clean.line(schema, 60), JsonReport.SCHEMA));
+                                ? "the 'schema' field is missing"
+                                : "unsupported schema %s (expected %s)"
+                                        .formatted(Clean.line(schema, 60), JsonReport.SCHEMA));
             }
             try {
                 if (missing.isPresent()) {
@@ -131,7 +132,7 @@ public final class JsonReader {
             }
         }
 
-        /** All of the list are read, also where one is none. */
+        /** Consumes the entire array, even if an element is invalid. */
         private static void each(JsonParser parser, String field, Consumer<Value> taker) {
             Optional<Missing> missing = Optional.empty();
             for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
@@ -168,9 +169,9 @@ public final class JsonReader {
     }
 
     /**
-     * The run of one report.
+     * Reads the run in a single report.
      *
-     * @throws NoReport as in {@link Reports#run}
+     * @throws NoReport see {@link Reports#run}
      */
     public static Run run(String text) throws NoReport {
         try {
@@ -180,7 +181,7 @@ public final class JsonReader {
         }
     }
 
-    /** A report may come from anywhere: what it says is as little trusted as what a node says. */
+    /** Sanitizes all strings, because a report is as untrusted as node output. */
     private static JsonNode cleaned(JsonNode json) {
         if (json.isString()) {
             return StringNode.valueOf(Clean.block(json.asString()));
@@ -195,12 +196,12 @@ public final class JsonReader {
         return json;
     }
 
-    /** A finding as {@link JsonReport} writes one. */
+    /** Parses a finding as written by {@link JsonReport}. */
     public static Finding finding(String text) throws NoReport {
         try {
             return finding(new Value(MAPPER.readTree(text), ""));
         } catch (JacksonException | Missing e) {
-            throw new NoReport("it is no finding: " + e.getMessage());
+            throw new NoReport("not a valid finding: " + e.getMessage());
         }
     }
 
@@ -302,7 +303,7 @@ public final class JsonReader {
                 Optional.empty(),
                 finding.optional("waiver").map(JsonReader::waiver),
                 finding.at("fixable").bool(),
-                // A report from before there were fingerprints: it gets one in version 1.
+                // Reports that predate fingerprints get a version 1 fingerprint.
                 finding.optional("fingerprint")
                         .map(Value::text)
                         .orElseGet(() -> Fingerprint.ofWording(
@@ -373,7 +374,7 @@ public final class JsonReader {
         private static final long serialVersionUID = 1L;
 
         Missing(String where, String what) {
-            super("%s is not %s".formatted(where.isEmpty() ? "it" : Clean.line(where, 200), what));
+            super("%s is not %s".formatted(where.isEmpty() ? "the document" : Clean.line(where, 200), what));
         }
 
         @Override
@@ -383,9 +384,9 @@ public final class JsonReader {
     }
 
     /**
-     * A value and where it stands.
+     * A JSON value and its location.
      *
-     * @param where its path, such as {@code nodes[3].name}
+     * @param where the path, such as {@code nodes[3].name}
      */
     record Value(JsonNode json, String where) {
 
@@ -393,7 +394,7 @@ public final class JsonReader {
             JsonNode found = json.path(field);
             Value value = new Value(found, where.isEmpty() ? field : where + "." + field);
             if (found.isMissingNode() || found.isNull()) {
-                throw new Missing(value.where, "there");
+                throw new Missing(value.where, "present");
             }
             return value;
         }
@@ -405,7 +406,7 @@ public final class JsonReader {
 
         String text() {
             if (!json.isString()) {
-                throw new Missing(where, "a text");
+                throw new Missing(where, "a string");
             }
             return json.asString();
         }
@@ -424,7 +425,7 @@ public final class JsonReader {
         long number(String field) {
             Value value = at(field);
             if (!value.json.isIntegralNumber() || !value.json.canConvertToInt()) {
-                throw new Missing(value.where, "a whole number");
+                throw new Missing(value.where, "an integer");
             }
             return value.json.asLong();
         }
@@ -434,7 +435,7 @@ public final class JsonReader {
             try {
                 return Instant.parse(value.text());
             } catch (DateTimeException e) {
-                throw new Missing(value.where, "a time as in RFC 3339");
+                throw new Missing(value.where, "an RFC 3339 timestamp");
             }
         }
 
@@ -443,7 +444,7 @@ public final class JsonReader {
             try {
                 return LocalDate.parse(value.text());
             } catch (DateTimeException e) {
-                throw new Missing(value.where, "a day");
+                throw new Missing(value.where, "a valid date");
             }
         }
 
@@ -454,7 +455,7 @@ public final class JsonReader {
                     return one;
                 }
             }
-            throw new Missing(value.where, "one of the words that it may be");
+            throw new Missing(value.where, "one of the allowed values");
         }
 
         <T> List<T> list(String field, Function<Value, T> each) {

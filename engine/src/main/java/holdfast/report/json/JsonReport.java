@@ -24,25 +24,25 @@ import java.util.Optional;
 import tools.jackson.core.exc.JacksonIOException;
 
 /**
- * A run as {@code holdfast.report/1}. The order is stable, so that two reports can be compared with diff(1). New
- * fields may come, none is renamed; the JSON Schema is beside this class.
+ * Renders a run as {@code holdfast.report/1}. The order is stable, so reports can be compared with diff(1). Fields may
+ * be added but are never renamed. The JSON Schema is {@value #SCHEMA_RESOURCE}.
  */
 public final class JsonReport {
 
-    /** The schema's name, and the value of the field {@code schema}. */
+    /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.report/1";
 
-    /** Where the JSON Schema stands on the class path. */
+    /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/report/report-1.schema.json";
 
     private JsonReport() {}
 
-    /** The report with line breaks and a final line feed. */
+    /** Renders the report, pretty-printed with a trailing newline. */
     public static String render(Run run) {
         return render(run, Optional.empty());
     }
 
-    /** The same with what is different from an earlier run, where that is known. */
+    /** Renders the report, including the drift if present. */
     public static String render(Run run, Optional<Drift> drift) {
         StringWriter text = new StringWriter();
         write(run, drift, text);
@@ -50,10 +50,10 @@ public final class JsonReport {
     }
 
     /**
-     * The same as {@link #render(Run, Optional)}, piece by piece: a large fleet's report is never in memory as a whole. The
-     * writer is flushed and stays open.
+     * Like {@link #render(Run, Optional)}, but streamed, so that a large report is never held in memory. The writer is
+     * flushed but not closed.
      *
-     * @throws UncheckedIOException when it cannot be written
+     * @throws UncheckedIOException if writing fails
      */
     public static void write(Run run, Optional<Drift> drift, Writer out) {
         write(run, drift, out, true);
@@ -84,7 +84,7 @@ public final class JsonReport {
         drift.ifPresent(found -> DriftReport.write(json.putObject("drift"), found));
     }
 
-    /** Only where it was asked for. Names and addresses are what nodes said. */
+    /** Writes the discovery results. Names and addresses are untrusted node output. */
     static void discovery(JsonObject json, Comparison found) {
         json.put("clusters", found.clusters());
         JsonArray missing = json.putArray("notInInventory");
@@ -172,7 +172,11 @@ public final class JsonReport {
         json.put("expires", waiver.expires().toString());
     }
 
-    /** @param whole with its findings; else with the ids of its checks, and without how long the visit took */
+    /**
+     * Writes a node.
+     *
+     * @param whole whether to include findings and duration; otherwise only the check ids are written
+     */
     static void node(JsonObject json, NodeResult node, boolean whole) {
         json.put("name", node.name());
         json.put("address", node.address());
@@ -206,7 +210,11 @@ public final class JsonReport {
         changes(json.putArray("changes"), node.changes());
     }
 
-    /** @param whole with its findings; else with the ids of its checks */
+    /**
+     * Writes a cluster.
+     *
+     * @param whole whether to include findings; otherwise only the check ids are written
+     */
     static void cluster(JsonObject json, ClusterResult cluster, boolean whole) {
         Optional<ClusterResult.Count> count = cluster.count();
         json.put("name", cluster.name());
@@ -279,7 +287,10 @@ public final class JsonReport {
         json.put("fingerprint", finding.fingerprint());
     }
 
-    /** A report may be printed to a terminal, and JSON escapes neither C1 controls nor bidirectional marks. */
+    /**
+     * Sanitizes node output. A report may be printed to a terminal, and JSON does not escape C1 controls or
+     * bidirectional marks.
+     */
     private static String fact(String said) {
         return Clean.line(said, 200);
     }

@@ -1,4 +1,4 @@
-/** {@code holdfast.report/1}, written and read: a format for programs, and what the history is kept in. */
+/** Reads and writes {@code holdfast.report/1}, the machine-readable report format that is also used in the history. */
 @NullMarked
 package holdfast.report.json;
 
