@@ -2,34 +2,37 @@ package holdfast.notify;
 
 import holdfast.text.Digests;
 
-/** A way to tell somebody. */
+/** A notification channel. */
 public sealed interface Channel permits CommandChannel, WebhookChannel, MailChannel, SmtpChannel {
 
     /**
-     * Delivers a notice, and comes back when it is delivered.
+     * Delivers a notice and blocks until it is delivered.
      *
-     * @throws NotifyException when it is not, after all tries that make sense
-     * @throws InterruptedException when the thread is interrupted
+     * @throws NotifyException if delivery fails after any retries
+     * @throws InterruptedException if the thread is interrupted
      */
     void send(Notice notice) throws NotifyException, InterruptedException;
 
     /**
-     * Goes as far along the way as it can without telling anybody anything: a wrong port or certificate should not show on
-     * the day that it matters.
+     * Tests the channel as far as possible without sending anything, so that a wrong port or certificate is found
+     * before a real notification is due.
      *
-     * @throws NotifyException when a notice would not arrive
-     * @throws InterruptedException when the thread is interrupted
+     * @throws NotifyException if a notice could not be delivered
+     * @throws InterruptedException if the thread is interrupted
      */
     void look() throws NotifyException, InterruptedException;
 
-    /** As a message names it, without anything secret. */
+    /** Returns the name to use in messages. It contains no secrets. */
     String name();
 
-    /** What it is known by in the store: where it leads, as a digest, since an address may hold a secret. */
+    /**
+     * Returns the channel's key in the history database: a digest of the destination, because an address may contain a
+     * secret.
+     */
     default String id() {
         return Digests.sha256(destination());
     }
 
-    /** Where it leads. */
+    /** Returns the destination. It determines {@link #id}, so its format must not change. */
     String destination();
 }

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A command of the operator's, with the notice as one line of JSON on its standard input. Nothing of the notice is in
- * its arguments or its environment.
+ * Runs a user-supplied command with the notice as one line of JSON on standard input. No part of the notice is passed
+ * in arguments or the environment.
  *
- * @param command as {@code /bin/sh -c} takes it
- * @param limit how long it may take
+ * @param command the command for {@code /bin/sh -c}
+ * @param limit the timeout
  */
 public record CommandChannel(String command, Duration limit) implements Channel {
 
@@ -18,7 +18,7 @@ public record CommandChannel(String command, Duration limit) implements Channel 
         Delivery.run(List.of("/bin/sh", "-c", command), notice.json() + "\n", limit, name());
     }
 
-    /** Whether a shell understands it, and knows its first word. */
+    /** Checks the shell syntax of the command and that its program exists. */
     @Override
     public void look() throws NotifyException, InterruptedException {
         Delivery.run(List.of("/bin/sh", "-n", "-c", command), "", limit, name());
@@ -28,7 +28,7 @@ public record CommandChannel(String command, Duration limit) implements Channel 
                     List.of(
                             "/bin/sh",
                             "-c",
-                            "command -v \"$1\" >/dev/null || { echo \"$1 is not there, or not executable\"; exit 127; }",
+                            "command -v \"$1\" >/dev/null || { echo \"$1 not found or not executable\"; exit 127; }",
                             "sh",
                             first),
                     "",
@@ -37,12 +37,12 @@ public record CommandChannel(String command, Duration limit) implements Channel 
         }
     }
 
-    /** Neither an assignment nor anything that a shell would expand. */
+    /** A plain program name: not an assignment, and nothing that the shell would expand. */
     private static final Pattern PROGRAM = Pattern.compile("[A-Za-z0-9_./-]+");
 
     @Override
     public String name() {
-        return "the command of --notify";
+        return "the --notify command";
     }
 
     @Override

@@ -17,68 +17,71 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Something that is so after a run, and that somebody may want to hear of when it begins, changes or ends.
+ * A state after a run that can trigger a notification when it begins, changes or ends.
  *
- * @param kind what it is
- * @param subject a node, a cluster, or a waiver
- * @param check the check's id; empty where it is about no check
- * @param severity of the finding
- * @param state the same as long as nothing about it has changed
+ * @param kind the type of condition
+ * @param subject a node, cluster or waiver
+ * @param check the check id; empty if the condition is not about a check
+ * @param severity the severity of the finding
+ * @param state a value that stays the same while the condition is unchanged
  * @param message one sentence
  */
 public record Condition(
         Kind kind, Scope subject, String check, Optional<Severity> severity, String state, String message) {
 
-    /** What a condition is. */
+    /** The type of a condition. */
     public enum Kind {
-        /** A check fails, and nobody has accepted that. */
+        /** A check fails and is not waived. */
         FAILING,
-        /** A check cannot be told, on a node that answers. */
+        /** A check is unknown on a reachable node. */
         UNTOLD,
-        /** A node does not answer. */
+        /** A node is unreachable. */
         LOST,
-        /** A node or cluster is there. */
+        /** A node or cluster exists. */
         PRESENT,
         /** A waiver has expired. */
         WAIVER_EXPIRED,
-        /** The run itself went wrong. */
+        /** The run itself failed. */
         RUN_FAILED;
 
-        /** As notices spell it. */
+        /** Returns the name used in notices. */
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
     /**
-     * What a condition is about.
+     * The subject of a condition.
      *
      * @param scope {@code node}, {@code cluster}, {@code waiver} or {@code run}
-     * @param name its name; empty for a run
+     * @param name the subject's name; empty for a run
      */
     public record Scope(String scope, String name) {
 
-        /** Notices are told apart by it, also those that an earlier version could not deliver. */
+        /**
+         * This text is part of notice ids, including those of notices that an older version failed to deliver. Do not
+         * change it.
+         */
         @Override
         public String toString() {
             return "Subject[scope=%s, name=%s]".formatted(scope, name);
         }
 
-        /** As a sentence names it. */
+        /** Returns the subject as it appears in messages. */
         public String words() {
             return scope.equals("node") || scope.isEmpty() ? name : name.isEmpty() ? scope : scope + " " + name;
         }
     }
 
-    /** What makes it this condition and no other; a line of text without a line feed. */
+    /** Returns the unique key of this condition as a single line of text. */
     public String key() {
         return new Key(kind, subject, check).text();
     }
 
     /**
-     * What makes a condition this one and no other.
+     * The unique key of a condition.
      *
-     * @param check empty where it is about no check
+     * @param check empty if the condition is not about a check
      */
     public record Key(Kind kind, Scope subject, String check) {
 
@@ -92,7 +95,7 @@ public record Condition(
             return text.replaceAll("\\p{Cntrl}", " ");
         }
 
-        /** The key of a text; empty for one that a later version wrote. */
+        /** Parses a key; empty if a newer version wrote it. */
         static Optional<Key> of(String text) {
             String[] parts = text.split(BETWEEN, -1);
             for (Kind kind : Kind.values()) {
@@ -104,15 +107,15 @@ public record Condition(
         }
     }
 
-    /** The subject of conditions of the run itself. */
+    /** The subject of conditions about the run itself. */
     static final Scope RUN = new Scope("run", "");
 
-    /** That the run itself went wrong, and how. */
+    /** Returns the condition for a failed run. */
     public static Condition failedRun(String message) {
         return new Condition(Kind.RUN_FAILED, RUN, "", Optional.empty(), Digests.sha256(message), message);
     }
 
-    /** Everything of a run that may be worth telling. */
+    /** Returns all conditions in a run that may trigger a notification. */
     public static List<Condition> of(Run run) {
         List<Condition> conditions = new ArrayList<>();
         for (NodeResult node : run.nodes()) {
@@ -121,7 +124,7 @@ public record Condition(
             if (node.state() == NodeResult.State.OK) {
                 node.findings().forEach(finding -> of(subject, finding).ifPresent(conditions::add));
             } else {
-                // Why it does not answer may change from run to run, and it is no other news.
+                // The error can vary between runs, so it is not part of the state.
                 conditions.add(new Condition(
                         Kind.LOST,
                         subject,
@@ -146,22 +149,22 @@ public record Condition(
                         "",
                         Optional.empty(),
                         review.waiver().expires().toString(),
-                        "by %s: %s".formatted(review.waiver().owner(), review.message())));
+                        "granted by %s; %s".formatted(review.waiver().owner(), review.message())));
             }
         }
-        // Of two waivers about the same the one that expired last counts.
+        // Of two waivers for the same subject, keep the one that expired last.
         Map<String, Condition> single = new LinkedHashMap<>();
         conditions.forEach(condition -> single.merge(
                 condition.key(), condition, (one, other) -> one.state().compareTo(other.state()) >= 0 ? one : other));
         return List.copyOf(single.values());
     }
 
-    /** A waiver is known by what it is about: with another day it is the same. */
+    /** Identifies a waiver by its check and nodes, so that a new expiry date does not make it a different waiver. */
     static Scope subject(Waiver waiver) {
         return new Scope("waiver", "%s for %s".formatted(waiver.check(), String.join(", ", waiver.nodes())));
     }
 
-    /** The findings of a subject. */
+    /** Returns the findings of a subject. */
     static Stream<Finding> findings(Run run, Scope subject) {
         return Stream.concat(
                 run.nodes().stream()
@@ -172,7 +175,10 @@ public record Condition(
                         .flatMap(cluster -> cluster.findings().stream()));
     }
 
-    /** Two clusters may bear the same name: then the identity is part of it. */
+    /**
+     * Identifies a cluster. If several have the same name, the id is added. The result is stored in keys and must not
+     * be reworded.
+     */
     static Scope subject(ClusterResult cluster, Run run) {
         boolean alone = run.clusters().stream()
                         .filter(other -> other.name().equals(cluster.name()))

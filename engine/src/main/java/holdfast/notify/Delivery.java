@@ -7,12 +7,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 
-/** Runs a program on this machine with a text on its standard input, with a deadline. */
+/** Runs a local program with text on its standard input and a timeout. */
 final class Delivery {
 
     private Delivery() {}
 
-    /** @throws NotifyException when it does not start, does not end in time, or ends with another status than 0 */
+    /**
+     * Runs the program.
+     *
+     * @throws NotifyException if it fails to start, times out or exits with a non-zero status
+     */
     static void run(List<String> command, String input, Duration limit, String name)
             throws NotifyException, InterruptedException {
         try (Subprocess process = Subprocess.start(new ProcessBuilder(command).redirectErrorStream(true))) {
@@ -29,11 +33,11 @@ final class Delivery {
                 String last =
                         output.text().lines().reduce((one, other) -> other).orElse("");
                 throw new NotifyException(
-                        "%s ended with status %d%s", name, status, last.isBlank() ? "" : ": " + Clean.line(last, 300));
+                        "%s exited with status %d%s", name, status, last.isBlank() ? "" : ": " + Clean.line(last, 300));
             }
         } catch (TimeoutException e) {
             throw new NotifyException(
-                    "%s did not end within %d s, and was ended; let it hand the work over and return",
+                    "%s timed out after %d s and was terminated; make it queue the work and exit",
                     name, limit.toSeconds());
         } catch (IOException e) {
             throw new NotifyException(

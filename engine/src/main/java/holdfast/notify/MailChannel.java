@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Mail through this machine's {@code sendmail}, which every mail system for Unix brings along.
+ * Sends email through the local {@code sendmail}, which every Unix mail system provides.
  *
  * @param sendmail the program
- * @param address who gets it
- * @param limit how long handing it over may take
+ * @param address the recipient
+ * @param limit the timeout for submitting the message
  */
 public record MailChannel(String sendmail, String address, Duration limit) implements Channel {
 
@@ -17,15 +17,15 @@ public record MailChannel(String sendmail, String address, Duration limit) imple
         MailMessage.checked(address);
     }
 
-    /** Whether it is an address, or a local user's name, that this takes. */
+    /** Whether the text is an acceptable email address or local user name. */
     public static boolean isAddress(String text) {
         return MailMessage.isAddress(text);
     }
 
     @Override
     public void send(Notice notice) throws NotifyException, InterruptedException {
-        // -i: a line with a single dot does not end the message. The recipient stands behind --, never in a header's
-        // place.
+        // With -i, a line with a single dot does not end the message. The recipient follows --, and is never read from
+        // a header.
         Delivery.run(
                 List.of(sendmail, "-i", "--", address),
                 MailMessage.of(notice, Optional.empty(), address),
@@ -33,13 +33,13 @@ public record MailChannel(String sendmail, String address, Duration limit) imple
                 name());
     }
 
-    /** The program was looked for when this was made, and what it does with mail only a mail can tell. */
+    /** Does nothing: the program was located when the channel was created, and only sending a message can test more. */
     @Override
     public void look() {}
 
     @Override
     public String name() {
-        return "mail to " + address;
+        return "email to " + address;
     }
 
     @Override

@@ -8,29 +8,39 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** A notice as a mail, as RFC 5322 has it; lines end with a line feed. */
+/** Formats a notice as an RFC 5322 message with LF line endings. */
 final class MailMessage {
 
-    /** The part of RFC 5321's addresses that people use; none begins with a dash, so none is an option. */
+    /**
+     * The commonly used subset of RFC 5321 addresses. None starts with a dash, so none can be mistaken for an option.
+     */
     private static final Pattern ADDRESS =
             Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._%+=-]{0,63}(@[A-Za-z0-9]([A-Za-z0-9.-]{0,250}[A-Za-z0-9])?)?");
 
     private MailMessage() {}
 
-    /** Whether it is an address, or a local user's name, that mail can go to. */
+    /** Whether the text is an acceptable email address or local user name. */
     static boolean isAddress(String text) {
         return ADDRESS.matcher(text).matches();
     }
 
-    /** @throws IllegalArgumentException for what is no address */
+    /**
+     * Validates an address.
+     *
+     * @throws IllegalArgumentException if it is invalid
+     */
     static String checked(String address) {
         if (!isAddress(address)) {
-            throw new IllegalArgumentException("not a mail address: " + Clean.line(address, 100));
+            throw new IllegalArgumentException("not a valid email address: " + Clean.line(address, 100));
         }
         return address;
     }
 
-    /** @param from empty where the mail system says who sends it */
+    /**
+     * Formats the message.
+     *
+     * @param from the sender; empty to let the mail system set it
+     */
     static String of(Notice notice, Optional<String> from, String to) {
         String body = Base64.getMimeEncoder(76, new byte[] {'\n'})
                 .encodeToString(notice.text().getBytes(StandardCharsets.UTF_8));
@@ -55,14 +65,14 @@ final class MailMessage {
                         body);
     }
 
-    /** A machine's name as a header or a greeting can hold it. */
+    /** Makes a host name safe for a header or an SMTP greeting. */
     static String host(String name) {
         return Optional.of(name.replaceAll("[^A-Za-z0-9.-]", ""))
                 .filter(host -> !host.isEmpty())
                 .orElse("localhost");
     }
 
-    /** RFC 2047: a header has ASCII only, and an encoded word at most 75 characters. */
+    /** Encodes a header per RFC 2047: ASCII only, and at most 75 characters per encoded word. */
     private static String encoded(String text) {
         String cut = Clean.line(text, 200);
         if (cut.chars().allMatch(point -> point >= 0x20 && point < 0x7f)) {

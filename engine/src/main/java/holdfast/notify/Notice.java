@@ -5,6 +5,7 @@ import holdfast.result.Counts;
 import holdfast.result.Finding;
 import holdfast.text.Clean;
 import holdfast.text.Digests;
+import holdfast.text.Plural;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -18,15 +19,15 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What is sent, as {@code holdfast.notice/1}; the JSON Schema is beside this class.
+ * The payload of a notification, {@code holdfast.notice/1}. The JSON Schema is {@value #SCHEMA_RESOURCE}.
  *
- * @param id the same whenever the same news is sent again, so that a receiver can drop a repetition
- * @param at when it was made
- * @param series the runs that it belongs to
- * @param run the run's id; empty when there was none
- * @param controller the machine that made the run
- * @param counts how many findings came out how; empty when there was no run
- * @param events the news
+ * @param id stays the same when the same events are sent again, so that a receiver can discard duplicates
+ * @param at the creation time
+ * @param series the series of the run
+ * @param run the run id; empty if there was no run
+ * @param controller the machine that performed the run
+ * @param counts the finding counts; empty if there was no run
+ * @param events the events to report
  */
 public record Notice(
         String id,
@@ -37,10 +38,10 @@ public record Notice(
         Optional<Counts> counts,
         List<Notification.Event> events) {
 
-    /** The schema's name, and the value of the field {@code schema}. */
+    /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.notice/1";
 
-    /** Where the JSON Schema stands on the class path. */
+    /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/notify/notice-1.schema.json";
 
     private static final int EVENTS = 500;
@@ -51,7 +52,7 @@ public record Notice(
         events = List.copyOf(events);
     }
 
-    /** The notice of this news. */
+    /** Creates the notice for a notification. */
     public static Notice of(
             String series,
             Optional<String> run,
@@ -74,7 +75,7 @@ public record Notice(
                 notification.events());
     }
 
-    /** A notice of nothing, to see whether it arrives. */
+    /** Creates a notice without events, for testing delivery. */
     public static Notice test(String controller, Instant at) {
         return new Notice(
                 "notice_" + Digests.sha256("test\n" + controller + "\n" + at).substring(0, 32),
@@ -86,10 +87,10 @@ public record Notice(
                 List.of());
     }
 
-    /** One sentence: how much of what. */
+    /** Returns a one-line summary of the events. */
     public String headline() {
         if (events.isEmpty()) {
-            return "holdfast: this is a test, and nothing has happened";
+            return "holdfast: test notification";
         }
         Map<String, Integer> counted = new LinkedHashMap<>();
         events.forEach(event -> counted.merge(event.words(), 1, Integer::sum));
@@ -106,7 +107,7 @@ public record Notice(
                 .formatted(String.join(", ", parts), critical == 0 ? "" : " (%d critical)".formatted(critical));
     }
 
-    /** For a person: the headline, a line for each of the first events, and where it comes from. */
+    /** Returns the human-readable text: the headline, a line for each of the first events, and the origin. */
     public String text() {
         StringBuilder text = new StringBuilder(headline()).append('\n').append('\n');
         events.stream()
@@ -116,19 +117,19 @@ public record Notice(
             text.append("- and ").append(events.size() - LINES).append(" more\n");
         }
         counts.ifPresent(known -> text.append('\n')
-                .append("%d nodes, %d unreachable: %d pass, %d fail, %d cannot be told, %d waived\n"
+                .append("%s (%d unreachable): %d passed, %d failed, %d unknown, %d waived\n"
                         .formatted(
-                                known.nodes(),
+                                Plural.count(known.nodes(), "node"),
                                 known.unreachable(),
                                 known.of(Finding.Status.PASS),
                                 known.of(Finding.Status.FAIL),
                                 known.of(Finding.Status.UNKNOWN),
                                 known.of(Finding.Status.WAIVED))));
         if (events.isEmpty()) {
-            return "%s\n\nWhoever reads this hears of what changes. Sent from %s.\n"
+            return "%s\n\nNotifications about changes will be delivered here. Sent from %s.\n"
                     .formatted(headline(), Clean.line(controller, 80));
         }
-        text.append("series %s, on %s%s\n"
+        text.append("series %s, sent from %s%s\n"
                 .formatted(
                         Clean.line(series, 300),
                         Clean.line(controller, 80),
@@ -151,13 +152,13 @@ public record Notice(
                         event.message().isEmpty() ? "" : ": " + Clean.line(event.message(), 300));
     }
 
-    /** On one line, without a line feed at its end. */
+    /** Returns the JSON on one line, without a trailing newline. */
     public String json() {
         ObjectNode root = MAPPER.createObjectNode();
         root.put("schema", SCHEMA);
         root.put("id", id);
         root.put("at", at.truncatedTo(ChronoUnit.MILLIS).toString());
-        // Chat programs show the field of this name.
+        // Chat services display the field with this name.
         root.put("text", text());
         root.put("headline", headline());
         root.put("series", Clean.line(series, 1000));

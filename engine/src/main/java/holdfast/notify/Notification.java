@@ -20,11 +20,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * What one way has not been told yet, and what it has been told once this is sent. It compares with what was told, not
- * with the run before: what could not be sent is sent with the next run, and nothing is sent twice for the same state.
+ * The events that a channel has not received yet, and the channel's state once they are delivered. Runs are compared
+ * with what was last delivered, not with the previous run, so failed deliveries are retried with the next run and no
+ * state is reported twice.
  *
- * @param events what is news, the worst first
- * @param conditions every condition that will have been told, with its state, by its key
+ * @param events the new events, worst first
+ * @param conditions the state of every reported condition after delivery, by key
  */
 public record Notification(List<Event> events, Map<String, String> conditions) {
 
@@ -34,9 +35,9 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
     }
 
     /**
-     * What will have been told when the events were not delivered: everything else, so that the next run tells them.
+     * Returns the state to store if delivery failed. It excludes the events, so the next run reports them again.
      *
-     * @param before what was told before
+     * @param before the previously stored state
      */
     public Map<String, String> withoutEvents(Map<String, String> before) {
         Map<String, String> kept = new LinkedHashMap<>(conditions);
@@ -51,26 +52,26 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         return kept;
     }
 
-    /** What became of a condition. */
+    /** How a condition changed. */
     public enum Change {
         BEGAN,
         CHANGED,
         ENDED,
-        /** It is as it was, and somebody has accepted that. */
+        /** The condition persists but has been waived. */
         ACCEPTED;
 
-        /** As notices spell it. */
+        /** Returns the name used in notices. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /**
-     * A piece of news.
+     * A reportable change. Its {@code toString()} is part of the notice id.
      *
-     * @param topics why it is told
-     * @param check empty where it is about no check
-     * @param message one sentence; empty for what ended
+     * @param topics the topics that the event belongs to
+     * @param check empty if the event is not about a check
+     * @param message one sentence; empty if the condition ended
      */
     public record Event(
             Change change,
@@ -85,42 +86,42 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             topics = topics.isEmpty() ? EnumSet.noneOf(Topic.class) : EnumSet.copyOf(topics);
         }
 
-        /** The name of its condition. */
+        /** Returns the key of the event's condition. */
         String key() {
             return new Condition.Key(kind, subject, check).text();
         }
 
-        /** What happened, in a few words. */
+        /** Returns a short description of the event. */
         public String words() {
             return switch (kind) {
                 case FAILING ->
                     switch (change) {
                         case BEGAN -> "newly failing";
-                        case CHANGED -> "fails in another way";
-                        case ENDED -> "does not fail any more";
-                        case ACCEPTED -> "waived, and fails as before";
+                        case CHANGED -> "changed";
+                        case ENDED -> "no longer failing";
+                        case ACCEPTED -> "waived";
                     };
-                case UNTOLD -> change == Change.ENDED ? "can be told again" : "cannot be told any more";
-                case LOST -> change == Change.ENDED ? "answers again" : "does not answer";
-                case PRESENT -> change == Change.ENDED ? "gone" : "new";
+                case UNTOLD -> change == Change.ENDED ? "no longer unknown" : "now unknown";
+                case LOST -> change == Change.ENDED ? "reachable again" : "unreachable";
+                case PRESENT -> change == Change.ENDED ? "removed" : "new";
                 case WAIVER_EXPIRED ->
                     switch (change) {
                         case BEGAN, CHANGED -> "waiver expired";
                         case ACCEPTED -> "waiver renewed";
                         case ENDED -> "expired waiver removed";
                     };
-                case RUN_FAILED -> change == Change.ENDED ? "runs go through again" : "the run failed";
+                case RUN_FAILED -> change == Change.ENDED ? "run succeeded again" : "run failed";
             };
         }
     }
 
     /**
-     * What is news after a run.
+     * Determines the events to report after a run.
      *
      * @param run the run
-     * @param told what was told before; empty when nothing ever was
-     * @param baseline the run to begin with where nothing ever was told; without one only what is wrong by itself is
-     *     news: critical failures and expired waivers
+     * @param told the previously delivered state; empty for a new channel
+     * @param baseline the run to compare with for a new channel; without one, only critical failures and expired
+     *     waivers are reported
      * @param previous loads the scan before this one; called only for states that an older version stored
      * @param wanted the topics
      */
@@ -155,7 +156,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 switch (missing.map(known::standing).orElse(Standing.NOT_KNOWN)) {
                     case ENDED -> missing.ifPresent(ended -> add(events, ended(ended, run), wanted));
                     case GONE -> {}
-                    // It is as it was when somebody was told.
+                    // Keep the state that was last delivered.
                     case NOT_KNOWN -> after.put(key, state);
                 }
             }
@@ -172,7 +173,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         return severity.isPresent() && !severity.equals(condition.severity());
     }
 
-    /** What is news when the run itself went wrong. */
+    /** Determines the events to report when the run itself failed. */
     public static Notification ofFailure(String message, Map<String, String> told, Set<Topic> wanted) {
         Condition failure = Condition.failedRun(message);
         Map<String, String> after = new LinkedHashMap<>(told);
@@ -189,7 +190,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 .isPresent();
     }
 
-    /** Of which subjects and checks the run says anything. */
+    /** The subjects and checks for which a run has results. */
     private record Told(Set<Condition.Scope> silent, Set<Condition.Scope> there, Set<String> unknown, Run run) {
 
         static Told of(Run run, Collection<Condition> now) {
@@ -211,19 +212,19 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             return new Told(silent, there, unknown, run);
         }
 
-        /** What the run says of a condition that it does not have. */
+        /** Determines the status of an earlier condition that is absent from this run. */
         Standing standing(Condition.Key key) {
             return switch (key.kind()) {
                 case FAILING, UNTOLD -> {
                     if (isGone(key.subject())) {
-                        // That the node is gone is told; what failed on it went with it.
+                        // The node's removal is reported; its failures are dropped without separate events.
                         yield Standing.GONE;
                     }
-                    boolean told = there.contains(key.subject())
+                    boolean evaluated = there.contains(key.subject())
                             && !silent.contains(key.subject())
                             && run.checks().contains(key.check())
                             && !unknown.contains(key.subject() + "\n" + key.check());
-                    yield told ? Standing.ENDED : Standing.NOT_KNOWN;
+                    yield evaluated ? Standing.ENDED : Standing.NOT_KNOWN;
                 }
                 case PRESENT -> isGone(key.subject()) ? Standing.ENDED : Standing.NOT_KNOWN;
                 case LOST -> isGone(key.subject()) ? Standing.GONE : Standing.ENDED;
@@ -231,7 +232,10 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             };
         }
 
-        /** A cluster none of whose members answers is not gone: nobody told its name. */
+        /**
+         * While any node is unreachable, a missing cluster does not count as removed: it may have had no member to
+         * report its name.
+         */
         private boolean isGone(Condition.Scope subject) {
             return !there.contains(subject) && (!subject.scope().equals("cluster") || silent.isEmpty());
         }
@@ -295,7 +299,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 accepted.orElse(""));
     }
 
-    /** Who has accepted what fails all the same, or renewed his waiver; empty where it is over. */
+    /** Describes the waiver that covers a failure or renews an expired waiver; empty if the condition simply ended. */
     private static Optional<String> accepted(Condition.Key key, Run run) {
         return switch (key.kind()) {
             case FAILING ->
@@ -304,8 +308,8 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                         .filter(finding -> finding.status() == Finding.Status.WAIVED)
                         .findFirst()
                         .flatMap(Finding::waiver)
-                        .map(waiver -> "accepted by %s until %s: %s"
-                                .formatted(waiver.owner(), waiver.expires(), waiver.reason()));
+                        .map(waiver ->
+                                "by %s until %s: %s".formatted(waiver.owner(), waiver.expires(), waiver.reason()));
             case WAIVER_EXPIRED ->
                 run.waivers().stream()
                         .filter(review -> review.state() != WaiverReview.State.EXPIRED)

@@ -2,7 +2,7 @@ package holdfast.notify;
 
 import com.google.errorprone.annotations.FormatMethod;
 
-/** A notice could not be delivered; the message names the way, and what to do next. */
+/** Thrown if a notice cannot be delivered. The message names the channel and says what to do. */
 public final class NotifyException extends Exception {
 
     private static final long serialVersionUID = 1L;
@@ -12,7 +12,7 @@ public final class NotifyException extends Exception {
         super(message.formatted(args));
     }
 
-    /** The message, never null. */
+    /** Returns the message, never null. */
     public String why() {
         return String.valueOf(getMessage());
     }

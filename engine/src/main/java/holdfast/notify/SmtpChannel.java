@@ -22,7 +22,7 @@ import javax.net.ssl.SSLException;
 import org.apache.commons.net.smtp.AuthenticatingSMTPClient;
 import org.apache.commons.net.smtp.SMTPReply;
 
-/** Mail that a server takes over SMTP: for machines without a mail system of their own, and for hardened services. */
+/** Sends email through an SMTP server, for machines without a local mail system and for sandboxed services. */
 public final class SmtpChannel implements Channel {
 
     private static final Duration ANSWER = Duration.ofSeconds(15);
@@ -36,13 +36,15 @@ public final class SmtpChannel implements Channel {
     private final Duration limit;
 
     /**
-     * @param password of the server's user
-     * @param from whom it comes from; a server may want that to be the user who logs in
-     * @param to who gets it
-     * @param trust which certificates are believed; empty for those that Java believes
+     * Creates the channel.
+     *
+     * @param password the password of the SMTP user
+     * @param from the sender; a server may require it to match the login user
+     * @param to the recipient
+     * @param trust the trusted certificates; empty for Java's defaults
      * @param controller this machine's name
-     * @param limit how long all of it may take
-     * @throws IllegalArgumentException for what is no mail address
+     * @param limit the timeout for the entire session
+     * @throws IllegalArgumentException if an email address is invalid
      */
     public SmtpChannel(
             SmtpServer server,
@@ -66,7 +68,7 @@ public final class SmtpChannel implements Channel {
         session(Optional.of(MailMessage.of(notice, Optional.of(from), to)));
     }
 
-    /** Logs in and names sender and recipient; whether it takes their mail, a server says before there is one. */
+    /** Logs in and submits the sender and recipient, which the server accepts or rejects before any message is sent. */
     @Override
     public void look() throws NotifyException, InterruptedException {
         session(Optional.empty());
@@ -74,12 +76,12 @@ public final class SmtpChannel implements Channel {
 
     @Override
     public String name() {
-        return "mail to %s through %s".formatted(to, server);
+        return "email to %s via %s".formatted(to, server);
     }
 
     @Override
     public String destination() {
-        // Through another server it is the same mail: who was told is not told again.
+        // The server is not included, so switching servers does not repeat notifications.
         return "mail\n" + to;
     }
 
@@ -89,7 +91,7 @@ public final class SmtpChannel implements Channel {
         FutureTask<Void> talk = new FutureTask<>(() -> {
             talk(client, message);
             taken.set(true);
-            // How it says goodbye is its own business: whoever waits for that sends the mail twice.
+            // The message is already accepted. Treating a failed QUIT as an error would send it twice.
             client.logout();
             return null;
         });
@@ -100,7 +102,7 @@ public final class SmtpChannel implements Channel {
             if (taken.get()) {
                 return;
             }
-            throw failure("it did not come to an end within %d s".formatted(limit.toSeconds()));
+            throw failure("the SMTP session timed out after %d s".formatted(limit.toSeconds()));
         } catch (ExecutionException e) {
             if (taken.get()) {
                 return;
@@ -108,14 +110,14 @@ public final class SmtpChannel implements Channel {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw cause instanceof NotifyException told ? told : failure(words(cause));
         } finally {
-            // Whatever it still waits for.
+            // Aborts anything that the session is still waiting for.
             close(client);
         }
     }
 
     private AuthenticatingSMTPClient client() {
         boolean implicit = server.encryption() == SmtpServer.Encryption.TLS;
-        // Without a context of ours the library believes every certificate that is in date.
+        // Without an explicit context, the library trusts any certificate within its validity period.
         AuthenticatingSMTPClient client = new AuthenticatingSMTPClient(implicit, trust.orElseGet(Trust::ofThisProgram));
         client.setEndpointCheckingEnabled(true);
         client.setConnectTimeout((int) ANSWER.toMillis());
@@ -127,31 +129,31 @@ public final class SmtpChannel implements Channel {
             throws IOException, GeneralSecurityException, NotifyException {
         client.connect(server.host(), server.port());
         expect(client, SMTPReply.isPositiveCompletion(client.getReplyCode()), "is not ready");
-        expect(client, client.elogin(greeting), "does not greet back");
+        expect(client, client.elogin(greeting), "rejected the EHLO greeting");
         if (server.encryption() == SmtpServer.Encryption.STARTTLS) {
             if (!offers(client, "STARTTLS")) {
                 throw failure(
-                        "it offers no STARTTLS; smtps:// is TLS from the beginning, and smtp+plain:// sends without encryption");
+                        "the server does not offer STARTTLS; use smtps:// for implicit TLS, or smtp+plain:// to send without encryption");
             }
-            expect(client, client.execTLS(), "does not begin TLS");
-            // What it said before may have come from somebody else.
-            expect(client, client.elogin(greeting), "does not greet back");
+            expect(client, client.execTLS(), "failed to start TLS");
+            // The responses before TLS was established may have been forged.
+            expect(client, client.elogin(greeting), "rejected the EHLO greeting");
         }
         if (server.user().isPresent()) {
             logIn(client, server.user().get());
         }
-        expect(client, client.setSender(from), "takes no mail from " + from);
-        expect(client, client.addRecipient(to), "takes no mail to " + to);
+        expect(client, client.setSender(from), "rejected the sender " + from);
+        expect(client, client.addRecipient(to), "rejected the recipient " + to);
         if (message.isPresent()) {
             Writer data = client.sendMessageData();
-            expect(client, data != null, "takes no message");
+            expect(client, data != null, "rejected the DATA command");
             if (data != null) {
                 data.write(message.get().replace("\n", "\r\n"));
                 data.close();
             }
-            // A server may look at it for minutes before it answers; whoever gives up then sends it twice.
+            // A server may scan the message for minutes before it responds. Giving up earlier would send it twice.
             client.setSoTimeout((int) limit.toMillis());
-            expect(client, client.completePendingCommand(), "did not take the message");
+            expect(client, client.completePendingCommand(), "rejected the message");
         }
     }
 
@@ -163,10 +165,10 @@ public final class SmtpChannel implements Channel {
         expect(
                 client,
                 client.auth(method, user, password.map(Secret::reveal).orElse("")),
-                "did not accept the login of " + user);
+                "rejected the login for " + user);
     }
 
-    /** Whether an extension was offered with the last greeting. */
+    /** Whether the last EHLO response offered an extension. */
     private static boolean offers(AuthenticatingSMTPClient client, String extension) {
         return Arrays.stream(client.getReplyStrings())
                 .map(line -> line.substring(Math.min(4, line.length())).strip().toUpperCase(Locale.ROOT))
@@ -175,7 +177,7 @@ public final class SmtpChannel implements Channel {
 
     private void expect(AuthenticatingSMTPClient client, boolean fine, String otherwise) throws NotifyException {
         if (!fine) {
-            throw failure("it %s: %s"
+            throw failure("the server %s: %s"
                     .formatted(otherwise, Clean.line(client.getReplyString().strip(), 300)));
         }
     }
@@ -187,10 +189,10 @@ public final class SmtpChannel implements Channel {
     private static String words(Throwable problem) {
         return switch (problem) {
             case SSLException untrusted -> Trust.words(untrusted);
-            case UnknownHostException unknown -> "its name cannot be resolved";
-            case ConnectException refused -> "there is no connection to it (%s)".formatted(reason(refused));
-            case SocketTimeoutException silent -> "no answer in time; is it the right port?";
-            default -> "the connection broke (%s)".formatted(reason(problem));
+            case UnknownHostException unknown -> "the server's host name cannot be resolved";
+            case ConnectException refused -> "cannot connect to the server (%s)".formatted(reason(refused));
+            case SocketTimeoutException silent -> "the server did not respond in time; check the port";
+            default -> "the connection was lost (%s)".formatted(reason(problem));
         };
     }
 
@@ -202,7 +204,7 @@ public final class SmtpChannel implements Channel {
         try {
             client.disconnect();
         } catch (IOException e) {
-            // It is closed, then.
+            // The connection is unusable in any case.
         }
     }
 }

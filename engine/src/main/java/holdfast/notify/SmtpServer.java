@@ -7,19 +7,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Who takes mail to be sent.
+ * The address of an SMTP server.
  *
- * @param user who logs in; empty where nobody has to
+ * @param user the login user; empty if no authentication is required
  */
 public record SmtpServer(Encryption encryption, String host, int port, Optional<String> user) {
 
-    /** How what is said is kept from others. */
+    /** The transport encryption. */
     public enum Encryption {
-        /** With STARTTLS, and not without it. */
+        /** Mandatory STARTTLS. */
         STARTTLS("smtp", 587),
-        /** TLS from the first byte. */
+        /** Implicit TLS. */
         TLS("smtps", 465),
-        /** Not at all: for a relay on this machine, or on a network of one's own. */
+        /** No encryption, for a relay on this machine or on a trusted network. */
         NONE("smtp+plain", 25);
 
         private final String scheme;
@@ -35,15 +35,15 @@ public record SmtpServer(Encryption encryption, String host, int port, Optional<
             "([A-Za-z+]+)://(?:([^/]+)@)?(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9](?:[A-Za-z0-9.-]{0,252}[A-Za-z0-9])?)(?::([0-9]{1,5}))?/?");
 
     /**
-     * Reads {@code smtp://[USER@]HOST[:PORT]}.
+     * Parses {@code smtp://[USER@]HOST[:PORT]}.
      *
-     * @throws IllegalArgumentException with what is wrong, and without a password that may stand there
+     * @throws IllegalArgumentException if the address is invalid; the message never contains a password from it
      */
     public static SmtpServer of(String address) {
         Matcher parts = ADDRESS.matcher(address);
         if (!parts.matches()) {
             throw new IllegalArgumentException(
-                    "takes smtp://[USER@]HOST[:PORT], smtps:// for TLS from the beginning, or smtp+plain:// for none");
+                    "must be smtp://[USER@]HOST[:PORT] (or smtps:// for implicit TLS, smtp+plain:// for no encryption)");
         }
         Encryption encryption = null;
         for (Encryption one : Encryption.values()) {
@@ -52,24 +52,25 @@ public record SmtpServer(Encryption encryption, String host, int port, Optional<
             }
         }
         if (encryption == null) {
-            throw new IllegalArgumentException("knows smtp://, smtps:// and smtp+plain://");
+            throw new IllegalArgumentException("supports only smtp://, smtps:// and smtp+plain://");
         }
         Optional<String> user = Optional.ofNullable(parts.group(2)).map(SmtpServer::decoded);
         if (user.filter(name -> name.contains(":")).isPresent()) {
             throw new IllegalArgumentException(
-                    "takes no password, which everybody on this machine could read: put it into a file, and name that with --notify-password");
+                    "must not contain a password, which other users on this machine could read: store it in a file and use --notify-password");
         }
         if (user.isPresent() && encryption == Encryption.NONE) {
-            throw new IllegalArgumentException("sends no password without encryption: smtp+plain:// takes no USER");
+            throw new IllegalArgumentException(
+                    "must not have a USER with smtp+plain://, because the password would be sent unencrypted");
         }
         int port = parts.group(4) == null ? encryption.port : Integer.parseInt(parts.group(4));
         if (port == 0 || port > 65_535) {
-            throw new IllegalArgumentException("takes a port from 1 to 65535");
+            throw new IllegalArgumentException("requires a port from 1 to 65535");
         }
         return new SmtpServer(encryption, parts.group(3).replaceAll("[\\[\\]]", ""), port, user);
     }
 
-    /** Percent signs as a URL has them: a plus sign stays one. */
+    /** Decodes percent-encoding, leaving plus signs unchanged. */
     private static String decoded(String text) {
         try {
             return java.net.URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);

@@ -5,30 +5,29 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What somebody may want to hear of. */
+/** A category of events that a channel can subscribe to. */
 public enum Topic {
-    /** Anything that is not as it was: newly failing, failing in another way, newly fixed, nodes that came or went. */
+    /** Any drift: newly failing, changed or fixed checks, and added or removed nodes. */
     DRIFT,
-    /** A critical check that fails, and did not before. */
+    /** A newly failing critical check. */
     CRITICAL,
-    /** A waiver whose last day has passed. */
+    /** An expired waiver. */
     WAIVER,
-    /** A run that could not be made, or stored. */
+    /** A run that failed or could not be stored. */
     FAILURE;
 
-    /** As options spell it. */
+    /** Returns the name used in options. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The topic of this label. */
+    /** Returns the topic with this label. */
     public static Optional<Topic> of(String label) {
         return Arrays.stream(values())
                 .filter(topic -> topic.label().equals(label.strip().toLowerCase(Locale.ROOT)))
                 .findFirst();
     }
 
-    /** All labels. */
     public static List<String> labels() {
         return Arrays.stream(values()).map(Topic::label).toList();
     }

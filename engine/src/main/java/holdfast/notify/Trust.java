@@ -20,28 +20,29 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Which certificates a server may have that notices go to. */
+/** The certificates that are trusted for notification servers. */
 public final class Trust {
 
     private Trust() {}
 
     /**
-     * Java's own authorities, and those of a file.
+     * Returns a context that trusts Java's default CAs and those in a file.
      *
-     * @param file certificates in PEM, one or several
-     * @throws NotifyException when the file cannot be read or holds no certificate
+     * @param file one or more PEM certificates
+     * @throws NotifyException if the file cannot be read or contains no certificate
      */
     public static SSLContext with(Path file) throws NotifyException {
         Collection<? extends Certificate> added;
         try (InputStream input = Files.newInputStream(file)) {
             added = CertificateFactory.getInstance("X.509").generateCertificates(input);
         } catch (IOException e) {
-            throw new NotifyException("%s cannot be read; name a file with the CA's certificate in PEM", file);
+            throw new NotifyException(
+                    "cannot read %s; specify a file that contains the CA certificate in PEM format", file);
         } catch (CertificateException e) {
-            throw new NotifyException("%s holds no certificate in PEM", file);
+            throw new NotifyException("%s contains no PEM certificate", file);
         }
         if (added.isEmpty()) {
-            throw new NotifyException("%s holds no certificate in PEM", file);
+            throw new NotifyException("%s contains no PEM certificate", file);
         }
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -59,26 +60,26 @@ public final class Trust {
             context.init(null, factory.getTrustManagers(), null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("Java's own trust store cannot be used", e);
+            throw new IllegalStateException("cannot load Java's default trust store", e);
         }
     }
 
-    /** What Java believes. */
+    /** Returns Java's default context. */
     static SSLContext ofThisProgram() {
         try {
             return SSLContext.getDefault();
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Java's own trust store cannot be used", e);
+            throw new IllegalStateException("cannot load Java's default trust store", e);
         }
     }
 
-    /** Why a server was not believed, and what to do about it. */
+    /** Explains why a server is not trusted and what to do. */
     static String words(SSLException problem) {
-        return "its certificate is not believed (%s); name the CA with --notify-ca FILE"
+        return "the server's certificate is not trusted (%s); specify the CA with --notify-ca FILE"
                 .formatted(Clean.line(String.valueOf(problem.getMessage()), 200)
                         .replace(
                                 "PKIX path building failed: sun.security.provider.certpath.SunCertPathBuilderException: unable to find valid certification path to requested target",
-                                "no authority that Java believes has signed it"));
+                                "not signed by a trusted CA"));
     }
 
     private static X509Certificate[] ofJava() throws GeneralSecurityException {

@@ -26,21 +26,21 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
 /**
- * A POST over HTTPS, signed as the Standard Webhooks specification has it (headers {@code webhook-id},
- * {@code webhook-timestamp}, {@code webhook-signature}), tried again where that makes sense. Redirections are not
- * followed: what is sent goes to the address that somebody chose.
+ * Sends an HTTPS POST, signed according to the Standard Webhooks specification (headers {@code webhook-id},
+ * {@code webhook-timestamp}, {@code webhook-signature}), and retries temporary failures. Redirects are not followed, so
+ * data goes only to the configured URL.
  */
 public final class WebhookChannel implements Channel {
 
     /**
-     * How patient it is.
+     * The timeouts and retry delays.
      *
-     * @param answer how long one try may take
-     * @param pause before the second try; it doubles each time
-     * @param whole how long all tries together may take
+     * @param answer the timeout of one attempt
+     * @param pause the delay before the second attempt; it doubles each time
+     * @param whole the timeout for all attempts together
      */
     public record Patience(Duration answer, Duration pause, Duration whole) {
-        /** Four tries or so within a minute. */
+        /** About four attempts within a minute. */
         public static final Patience USUAL =
                 new Patience(Duration.ofSeconds(15), Duration.ofSeconds(2), Duration.ofSeconds(60));
     }
@@ -56,12 +56,14 @@ public final class WebhookChannel implements Channel {
     private final Clock clock;
 
     /**
-     * @param address an https URL
-     * @param secret what signs: what its Base64 says, {@code whsec_} before it or not; the bytes of any other text
-     * @param trust which certificates are believed; empty for those that Java believes
-     * @param patience how long it tries
-     * @param clock tells the time that is signed
-     * @throws IllegalArgumentException when the address is not https, or names no host
+     * Creates the channel.
+     *
+     * @param address an HTTPS URL
+     * @param secret the signing key: Base64 with an optional {@code whsec_} prefix, or else the raw bytes of the text
+     * @param trust the trusted certificates; empty for Java's defaults
+     * @param patience the timeouts and retry delays
+     * @param clock the source of the signed timestamp
+     * @throws IllegalArgumentException if the URL is not HTTPS or has no host
      */
     public WebhookChannel(
             URI address, Optional<Secret> secret, Optional<SSLContext> trust, Patience patience, Clock clock) {
@@ -69,7 +71,7 @@ public final class WebhookChannel implements Channel {
                 || address.getHost() == null
                 || address.getPort() > 65_535
                 || address.getPort() == 0) {
-            throw new IllegalArgumentException("a webhook is an https:// address");
+            throw new IllegalArgumentException("a webhook must be a valid https:// URL");
         }
         if (secret.isPresent() && key(secret.get()).length == 0) {
             throw new IllegalArgumentException("the secret is empty");
@@ -83,7 +85,7 @@ public final class WebhookChannel implements Channel {
 
     @Override
     public String name() {
-        // Its path and query often hold a secret.
+        // The path and query often contain a secret.
         return "the webhook at %s%s".formatted(address.getHost(), address.getPort() < 0 ? "" : ":" + address.getPort());
     }
 
@@ -104,16 +106,16 @@ public final class WebhookChannel implements Channel {
                 if (result.delivered()) {
                     return;
                 }
-                // A server that says "at once" is not taken at its word.
+                // Always pause, even if the server allows an immediate retry.
                 Duration wait = pause.plusSeconds(result.retryAfter().orElse(0));
                 if (!result.again() || tries == TRIES || System.nanoTime() + wait.toNanos() >= deadline) {
-                    throw new NotifyException("%s did not take it: %s", name(), result.why());
+                    throw new NotifyException("delivery to %s failed: %s", name(), result.why());
                 }
                 Thread.sleep(wait);
                 pause = pause.multipliedBy(2);
             }
         } finally {
-            // Not close(): it waits for an answer that somebody may never end.
+            // close() would wait for a response that may never end.
             client.shutdownNow();
         }
     }
@@ -127,7 +129,7 @@ public final class WebhookChannel implements Channel {
         return builder.build();
     }
 
-    /** A question that changes nothing (HEAD): any answer shows that the server is there, and who it says it is. */
+    /** Sends a HEAD request, which has no side effects. Any response shows that the server is reachable and trusted. */
     @Override
     public void look() throws NotifyException, InterruptedException {
         HttpClient client = client();
@@ -139,7 +141,7 @@ public final class WebhookChannel implements Channel {
                             .header("User-Agent", "holdfast")
                             .method("HEAD", HttpRequest.BodyPublishers.noBody()));
             if (!result.answered()) {
-                throw new NotifyException("%s cannot be reached: %s", name(), result.why());
+                throw new NotifyException("%s is unreachable: %s", name(), result.why());
             }
         } finally {
             client.shutdownNow();
@@ -147,9 +149,9 @@ public final class WebhookChannel implements Channel {
     }
 
     /**
-     * What came of one try.
+     * The result of one attempt.
      *
-     * @param answered whether a server said anything, as opposed to nothing or with a certificate that is not believed
+     * @param answered whether a trusted server responded
      */
     private record Try(boolean answered, boolean delivered, boolean again, OptionalLong retryAfter, String why) {}
 
@@ -166,34 +168,34 @@ public final class WebhookChannel implements Channel {
     }
 
     private Try asked(HttpClient client, HttpRequest.Builder request) throws InterruptedException {
-        // The request's own limit ends with the headers; a body may go on for ever.
-        CompletableFuture<HttpResponse<Void>> asked =
+        // The request timeout covers only the headers, and a body can be endless.
+        CompletableFuture<HttpResponse<Void>> pending =
                 client.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding());
         try {
-            HttpResponse<Void> response = asked.get(patience.answer().toMillis(), TimeUnit.MILLISECONDS);
+            HttpResponse<Void> response = pending.get(patience.answer().toMillis(), TimeUnit.MILLISECONDS);
             int status = response.statusCode();
             if (status / 100 == 2) {
                 return new Try(true, true, false, OptionalLong.empty(), "");
             }
-            // RFC 9110: these say "later"; the others say "never like this".
+            // RFC 9110: these statuses are temporary, the others are permanent.
             boolean again = status == 408 || status == 425 || status == 429 || status / 100 == 5;
             String why = status / 100 == 3
-                    ? "it answers with a redirection (%d), which is not followed; give the address it leads to"
+                    ? "the server responded with a redirect (HTTP %d), which holdfast does not follow; use the target URL"
                             .formatted(status)
-                    : "it answers with status " + status;
+                    : "the server responded with HTTP status " + status;
             return new Try(true, false, again, retryAfter(response), why);
         } catch (TimeoutException e) {
-            return new Try(false, false, true, OptionalLong.empty(), "no whole answer in time");
+            return new Try(false, false, true, OptionalLong.empty(), "timed out waiting for the complete response");
         } catch (ExecutionException e) {
             return trouble(e.getCause() == null ? e : e.getCause());
         } finally {
-            asked.cancel(true);
+            pending.cancel(true);
         }
     }
 
     private static Try trouble(Throwable problem) {
         if (problem instanceof HttpTimeoutException) {
-            return new Try(false, false, true, OptionalLong.empty(), "no answer in time");
+            return new Try(false, false, true, OptionalLong.empty(), "the server did not respond in time");
         }
         if (problem instanceof SSLException untrusted) {
             return new Try(false, false, false, OptionalLong.empty(), Trust.words(untrusted));
@@ -205,12 +207,12 @@ public final class WebhookChannel implements Channel {
                 OptionalLong.empty(),
                 Clean.line(
                         problem instanceof ConnectException
-                                ? "there is no connection to it"
-                                : problem.getMessage() == null ? "the connection broke" : problem.getMessage(),
+                                ? "cannot connect to the server"
+                                : problem.getMessage() == null ? "the connection was lost" : problem.getMessage(),
                         200));
     }
 
-    /** Seconds; a date is not read. */
+    /** Parses Retry-After in seconds. The date form is ignored. */
     private static OptionalLong retryAfter(HttpResponse<?> response) {
         return response.headers()
                 .firstValue("Retry-After")
@@ -219,7 +221,7 @@ public final class WebhookChannel implements Channel {
                 .orElse(OptionalLong.empty());
     }
 
-    /** {@code v1,} and the Base64 of the HMAC-SHA256 of id, time and body, with full stops between them. */
+    /** Returns {@code v1,} followed by the Base64 HMAC-SHA256 of the dot-separated id, timestamp and body. */
     static String signature(Secret secret, String id, String timestamp, String body) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
@@ -228,11 +230,13 @@ public final class WebhookChannel implements Channel {
                     mac.doFinal("%s.%s.%s".formatted(id, timestamp, body).getBytes(StandardCharsets.UTF_8));
             return "v1," + Base64.getEncoder().encodeToString(digest);
         } catch (NoSuchAlgorithmException | InvalidKeyException e) {
-            throw new IllegalStateException("every Java platform has HmacSHA256", e);
+            throw new IllegalStateException("HmacSHA256 is not available", e);
         }
     }
 
-    /** As the reference libraries read it: Base64, with or without the prefix. What is none can only mean itself. */
+    /**
+     * Decodes the secret like the reference libraries: Base64 with an optional prefix. Any other text is used as is.
+     */
     private static byte[] key(Secret secret) {
         String text = secret.reveal();
         try {

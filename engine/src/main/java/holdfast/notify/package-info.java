@@ -1,4 +1,4 @@
-/** Tells somebody what has changed, once: what is worth telling (pure), and the ways to tell it. */
+/** Determines which changes to report, once each, and delivers them to notification channels. */
 @NullMarked
 package holdfast.notify;
 

@@ -21,10 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Tells each way what it has not been told yet, and remembers what it was told only when that arrived. */
+/** Sends each channel the events that it has not received yet, and records them as sent only after delivery. */
 public final class Notifier {
 
-    /** Longer than the slowest way may take. */
+    /** The lock timeout, which is longer than the slowest channel may take. */
     private static final Duration CLAIM = Duration.ofMinutes(5);
 
     private final List<Channel> channels;
@@ -37,16 +37,16 @@ public final class Notifier {
         this.notices = notices;
     }
 
-    /** What is news on one way. */
+    /** Computes the notification for one channel from its delivered state. */
     private interface News {
         Notification after(Map<String, String> told);
     }
 
     /**
-     * Tells what is news after a run.
+     * Sends the new events after a run.
      *
-     * @param baseline the run to begin with where a way was never told anything
-     * @return whether all that is news has arrived
+     * @param baseline the run to compare with for a channel that has no delivered state
+     * @return whether all events were delivered
      */
     public boolean send(Archive archive, Run run, Optional<Run> baseline) throws InterruptedException {
         return send(
@@ -65,7 +65,7 @@ public final class Notifier {
         }
     }
 
-    /** Tells that a run went wrong before it began; what goes wrong with that is told, and nothing more. */
+    /** Reports a run that failed before it started. Errors in doing so are only printed. */
     public void failed(StoreOptions store, String series, String message) throws InterruptedException {
         if (channels.isEmpty()) {
             return;
@@ -73,7 +73,8 @@ public final class Notifier {
         try (Archive archive = Archive.open(store, true, notices)) {
             send(archive, series, Optional.empty(), told -> Notification.ofFailure(message, told, topics));
         } catch (UsageError e) {
-            // Without a store nobody knows whether this was told before: better twice than never.
+            // Without the history, it is unknown whether this was already sent. A duplicate is better than no
+            // notification.
             Notification notification = Notification.ofFailure(message, Map.of(), topics);
             for (Channel channel : channels) {
                 if (!notification.events().isEmpty()) {
@@ -87,13 +88,14 @@ public final class Notifier {
         boolean all = true;
         for (Channel channel : channels) {
             try {
-                // Who chose other topics before was told other things.
+                // The delivered state depends on the topics, so they are part of the key.
                 String way = channel.id() + " " + topics;
                 if (!archive.store()
                         .notifications()
                         .claim(series, way, notices.environment().now(), CLAIM)) {
-                    notices.accept("another run is just telling %s; the next one tells what is left"
-                            .formatted(channel.name()));
+                    notices.accept(
+                            "skipped %s because another run is using this channel; the next run will send any remaining events"
+                                    .formatted(channel.name()));
                     continue;
                 }
                 try {
@@ -103,7 +105,7 @@ public final class Notifier {
                 }
             } catch (StoreException e) {
                 all = false;
-                notices.trouble("what was told could not be remembered, and may be told again: " + e.why());
+                notices.trouble("failed to save the notification state, so notifications may be repeated: " + e.why());
             }
         }
         return all;
@@ -114,37 +116,36 @@ public final class Notifier {
         Map<String, String> before = store.notifications().sent(series, way);
         Notification notification = news.after(before);
         if (before.isEmpty() && notification.events().isEmpty() && !leads(channel)) {
-            // Not remembered: the next run is the first again.
+            // Store nothing, so that the next run treats the channel as new again.
             return false;
         }
-        boolean delivered = notification.events().isEmpty() || deliver(channel, series, run, notification);
+        boolean succeeded = notification.events().isEmpty() || deliver(channel, series, run, notification);
         store.notifications()
                 .recordSent(
                         series,
                         way,
-                        delivered ? notification.conditions() : notification.withoutEvents(before),
+                        succeeded ? notification.conditions() : notification.withoutEvents(before),
                         notices.environment().now());
         if (notification.events().isEmpty()) {
             notices.accept(
                     before.isEmpty()
-                            ? "%s hears of what changes from now on; what is so today counts as known"
+                            ? "%s will report changes from now on; the current state is the baseline"
                                     .formatted(channel.name())
-                            : "nothing new for %s".formatted(channel.name()));
-        } else if (delivered) {
-            notices.accept("told %s: %s"
-                    .formatted(
-                            channel.name(), Plural.count(notification.events().size(), "thing")));
+                            : "no new events for %s".formatted(channel.name()));
+        } else if (succeeded) {
+            notices.accept("reported %s (%s)"
+                    .formatted(Plural.count(notification.events().size(), "event"), channel.name()));
         }
-        return delivered;
+        return succeeded;
     }
 
-    /** Before there is anything to tell, whether it would arrive. */
+    /** Tests a new channel before there is anything to send. */
     private boolean leads(Channel channel) throws InterruptedException {
         try {
             channel.look();
             return true;
         } catch (NotifyException e) {
-            notices.trouble("news would not arrive, which 'holdfast notify test' tries again: " + e.why());
+            notices.trouble("notifications cannot be delivered (test again with 'holdfast notify test'): " + e.why());
             return false;
         }
     }
@@ -161,7 +162,7 @@ public final class Notifier {
                     notices.environment().now()));
             return true;
         } catch (NotifyException e) {
-            notices.trouble("the news were not delivered, and will be with the next run: " + e.why());
+            notices.trouble("failed to deliver the notification (the next run will retry): " + e.why());
             return false;
         }
     }

@@ -4,10 +4,10 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import picocli.CommandLine.Command;
 
-/** What there is to do with notifications beside sending them, which is a scan's. */
+/** The {@code notify} command group. Notifications themselves are sent by scans. */
 @Command(
         name = "notify",
-        description = "Tries the ways on which a scan tells what has changed.",
+        description = "Test notification channels.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         subcommands = NotifyTestCommand.class,
@@ -21,6 +21,6 @@ public final class NotifyCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new UsageError("notify needs a word more: test");
+        throw new UsageError("notify requires a subcommand: test");
     }
 }

@@ -16,55 +16,57 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Who is told what has changed, and how: the command line's word, else the settings'. */
+/** The notification channels and topics, from the command line or else from the settings. */
 public final class NotifyOptions {
 
     @Option(
             names = "--notify",
-            paramLabel = "WAY=TO",
+            paramLabel = "TYPE=TARGET",
             description =
-                    "tell what has changed since it was told last: mail=ADDRESS, webhook=https://… (or webhook=@FILE with the address), command=PROGRAM (JSON on its standard input) (repeatable); 'holdfast notify test' tries it")
+                    "Report changes since the last notification to mail=ADDRESS, webhook=https://… (or webhook=@FILE containing the URL) or command=PROGRAM (JSON on standard input); repeatable. Test with 'holdfast notify test'")
     private List<String> ways = new ArrayList<>();
 
     @Option(
             names = "--notify-on",
             paramLabel = "TOPIC",
             split = ",",
-            description = "only drift, critical (newly failing), waiver (expired) or failure (of a run) (default: all)")
+            description =
+                    "Limit notifications to these topics: drift, critical (newly failing), waiver (expired), failure (failed run) (default: all)")
     private List<String> topics = new ArrayList<>();
 
     @Option(
             names = "--notify-smtp",
             paramLabel = "SERVER",
             description =
-                    "who takes the mail: smtp://[USER@]HOST[:PORT] with STARTTLS, smtps:// with TLS from the beginning, smtp+plain:// with neither (default: this machine's sendmail)")
+                    "SMTP server: smtp://[USER@]HOST[:PORT] for STARTTLS, smtps:// for implicit TLS, smtp+plain:// for no encryption (default: local sendmail)")
     private @Nullable String smtp;
 
     @Option(
             names = "--notify-password",
             paramLabel = "FILE",
-            description = "the password of that server's USER is the first line of FILE")
+            description = "Read the SMTP password from the first line of FILE")
     private @Nullable Path passwordFile;
 
     @Option(
             names = "--notify-from",
             paramLabel = "ADDRESS",
-            description = "whom the mail comes from (default: that USER, if it is an address, else who gets it)")
+            description =
+                    "Sender address (default: the SMTP user if that is an email address, otherwise the recipient)")
     private @Nullable String from;
 
     @Option(
             names = "--notify-secret",
             paramLabel = "FILE",
-            description = "sign webhooks with the secret in FILE, as the Standard Webhooks specification has it")
+            description = "Sign webhooks with the secret in FILE (Standard Webhooks specification)")
     private @Nullable Path secretFile;
 
     @Option(
             names = "--notify-ca",
             paramLabel = "FILE",
-            description = "also believe the CA certificates in FILE (PEM) when a server shows its own")
+            description = "Also trust the CA certificates in FILE (PEM) for SMTP and webhook servers")
     private @Nullable Path authorities;
 
-    /** Whether anybody is told anything. */
+    /** Whether any channel is configured. */
     public boolean asked() {
         return !ways.isEmpty() || setting(Key.NOTIFY).isPresent();
     }
@@ -81,13 +83,13 @@ public final class NotifyOptions {
         return Optional.ofNullable(given).or(() -> setting(key).map(Setting::value));
     }
 
-    /** The topics that were asked for; all without a choice. */
+    /** Returns the selected topics; all by default. */
     public Set<Topic> topics() {
         Set<Topic> wanted = EnumSet.noneOf(Topic.class);
         Optional<Setting> setting = topics.isEmpty() ? setting(Key.NOTIFY_ON) : Optional.empty();
         for (String label : setting.map(Setting::values).orElse(topics)) {
             wanted.add(Topic.of(label)
-                    .orElseThrow(() -> new UsageError("%s takes %s, not '%s'%s"
+                    .orElseThrow(() -> new UsageError("%s accepts %s, not '%s'%s"
                             .formatted(
                                     setting.map(NotifyOptions::place).orElse("--notify-on"),
                                     String.join(", ", Topic.labels()),
@@ -97,10 +99,10 @@ public final class NotifyOptions {
         return wanted.isEmpty() ? EnumSet.allOf(Topic.class) : wanted;
     }
 
-    /** The ways, all mistakes in them told before anything is contacted. */
+    /** Returns the channels. All errors are reported before any server is contacted. */
     public List<Channel> channels() {
         if (!asked() && !topics.isEmpty()) {
-            throw new UsageError("--notify-on says what to tell, and nothing says how: add --notify");
+            throw new UsageError("--notify-on requires a notification channel: add --notify");
         }
         topics();
         Optional<Setting> setting = ways.isEmpty() ? setting(Key.NOTIFY) : Optional.empty();
@@ -121,7 +123,7 @@ public final class NotifyOptions {
                 .toList();
     }
 
-    /** Where a setting can be mended. */
+    /** Describes where a setting is defined. */
     private static String place(Setting setting) {
         return "%s in %s".formatted(setting.key().label(), setting.source());
     }

@@ -16,18 +16,18 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Sends a notice of nothing on each way. */
+/** Sends a test notification to each channel. */
 @Command(
         name = "test",
-        description = "Sends a test on each way that --notify or the settings name, and tells what came of it.",
+        description = "Send a test notification to each channel from --notify or the settings.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
-            "0:each way took it",
-            "2:a mistake in the command line or the settings; nothing was sent",
-            "3:a way did not take it"
+            "0:all channels accepted the notification",
+            "2:usage error in the command line or the settings; nothing was sent",
+            "3:delivery to a channel failed"
         },
         footer = {
             "",
@@ -57,14 +57,14 @@ final class NotifyTestCommand implements Callable<Integer> {
         List<Channel> channels = notify.channels();
         if (channels.isEmpty()) {
             throw new UsageError(
-                    "there is nobody to tell: add --notify mail=ops@example.com, or put notify into ~/.config/holdfast/config.yml");
+                    "no notification channel is configured: add --notify mail=ops@example.com, or set notify in ~/.config/holdfast/config.yml");
         }
         int code = 0;
         for (Channel channel : channels) {
             try {
                 channel.send(Notice.test(Operator.machine(), environment.now()));
                 screen.out()
-                        .println("%s %s took it"
+                        .println("%s %s: test notification accepted"
                                 .formatted(screen.paint(screen.unicode() ? "✓" : "ok", "32"), channel.name()));
             } catch (NotifyException e) {
                 code = 3;

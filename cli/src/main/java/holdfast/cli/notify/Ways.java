@@ -24,13 +24,13 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * Makes a channel of {@code WAY=TO}.
+ * Creates a channel from {@code TYPE=TARGET}.
  *
- * @param smtp the server that takes mail; empty for this machine's sendmail
- * @param password the file with the password of its user
- * @param from whom mail comes from
- * @param secret the file with the secret that signs webhooks
- * @param authorities the file with certificates that are believed besides Java's
+ * @param smtp the SMTP server; empty for the local sendmail
+ * @param password the file with the SMTP password
+ * @param from the sender address
+ * @param secret the file with the webhook signing secret
+ * @param authorities the file with CA certificates to trust in addition to Java's defaults
  */
 record Ways(
         Optional<String> smtp,
@@ -42,21 +42,25 @@ record Ways(
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<Path> SENDMAIL = List.of(Path.of("/usr/sbin/sendmail"), Path.of("/usr/lib/sendmail"));
 
-    /** @throws UsageError for a mistake in it, without what may be a secret */
+    /**
+     * Creates the channel.
+     *
+     * @throws UsageError if the option is invalid; the message omits anything that may be a secret
+     */
     Channel channel(String option) {
         int equals = option.indexOf('=');
         String way = equals < 0 ? option : option.substring(0, equals);
         String to = equals < 0 ? "" : option.substring(equals + 1).strip();
         if (to.isEmpty()) {
-            throw new UsageError( // What stands there may be a webhook's address, which holds a secret.
-                    "--notify takes WAY=TO, such as mail=ops@example.com, command=PROGRAM or webhook=https://…");
+            throw new UsageError( // Do not echo the value: it may be a webhook URL that contains a secret.
+                    "--notify requires TYPE=TARGET, such as mail=ops@example.com, command=PROGRAM or webhook=https://…");
         }
         return switch (way) {
             case "command" -> new CommandChannel(to, PATIENCE);
             case "webhook" -> webhook(to);
             case "mail" -> mail(to);
             default ->
-                throw new UsageError("--notify knows the ways command, webhook and mail%s"
+                throw new UsageError("--notify supports the channel types command, webhook and mail%s"
                         .formatted(Problems.hint(way, List.of("command", "webhook", "mail"))));
         };
     }
@@ -67,9 +71,9 @@ record Ways(
         try {
             return new WebhookChannel(new URI(address), key, trust(), WebhookChannel.Patience.USUAL, Clock.systemUTC());
         } catch (URISyntaxException | IllegalArgumentException e) {
-            // The address may hold a secret: it is not repeated.
+            // The URL may contain a secret, so it is not echoed.
             throw new UsageError(
-                    "--notify webhook= takes an address that begins with https:// and names a host, and --notify-secret a file that holds a secret");
+                    "--notify webhook= requires an https:// URL with a host, and --notify-secret requires a file with a non-empty secret");
         }
     }
 
@@ -83,7 +87,7 @@ record Ways(
 
     private Channel mail(String address) {
         if (!MailChannel.isAddress(address)) {
-            throw new UsageError("--notify mail= takes one mail address, not '%s'".formatted(address));
+            throw new UsageError("--notify mail= requires a single email address, not '%s'".formatted(address));
         }
         return smtp.isPresent() ? throughServer(smtp.get(), address) : throughSendmail(address);
     }
@@ -98,15 +102,15 @@ record Ways(
         if (server.user().isPresent() != password.isPresent()) {
             throw new UsageError(
                     server.user().isPresent()
-                            ? "--notify-smtp names the user %s: name the file with the password, with --notify-password"
+                            ? "--notify-smtp specifies the user %s but there is no password: add --notify-password FILE"
                                     .formatted(server.user().get())
-                            : "--notify-password is for a user, and --notify-smtp names none: smtp://USER@%s"
+                            : "--notify-password requires a user in --notify-smtp: smtp://USER@%s"
                                     .formatted(server.host()));
         }
         String sender = from.or(() -> server.user().filter(user -> user.contains("@") && MailChannel.isAddress(user)))
                 .orElse(address);
         if (!MailChannel.isAddress(sender)) {
-            throw new UsageError("--notify-from takes one mail address, not '%s'".formatted(sender));
+            throw new UsageError("--notify-from requires a single email address, not '%s'".formatted(sender));
         }
         return new SmtpChannel(
                 server,
@@ -126,7 +130,7 @@ record Ways(
                         .findFirst()
                         .orElseThrow(
                                 () -> new UsageError(
-                                        "--notify mail= needs sendmail, and there is none in /usr/sbin: name a server with --notify-smtp smtp://USER@HOST, or install a mail system, such as postfix, dma or msmtp-mta"))
+                                        "--notify mail= requires sendmail, which was not found in /usr/sbin: use --notify-smtp smtp://USER@HOST, or install a mail transfer agent such as postfix, dma or msmtp-mta"))
                 : Path.of(chosen);
         return new MailChannel(program.toString(), address, PATIENCE);
     }
@@ -138,7 +142,7 @@ record Ways(
     private static String firstLine(String option, Path file) {
         Problems problems = new Problems();
         String text = TextFile.read(file, problems)
-                .orElseThrow(() -> new UsageError("%s: %s cannot be read".formatted(option, file)));
+                .orElseThrow(() -> new UsageError("%s: cannot read %s".formatted(option, file)));
         String line = text.lines().findFirst().orElse("").strip();
         if (line.isEmpty()) {
             throw new UsageError("%s: %s is empty".formatted(option, file));

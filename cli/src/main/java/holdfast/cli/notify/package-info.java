@@ -1,4 +1,4 @@
-/** Who is told what has changed, and whether that would arrive. */
+/** Notification options, delivery and testing. */
 @NullMarked
 package holdfast.cli.notify;
 
