@@ -9,21 +9,22 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The files of {@code /etc/pve} as pmxcfs keeps them: one table of inodes (pve-cluster, src/pmxcfs/database.c).
+ * Reads the files of {@code /etc/pve} from the pmxcfs database, a single table of inodes (pve-cluster,
+ * src/pmxcfs/database.c).
  */
 final class ClusterDatabase {
 
     private static final long DIRECTORY = 4;
     private static final long FILE = 8;
 
-    /** No path has more parts; a table whose directories lie in each other has no end. */
+    /** The maximum path depth. It stops the traversal if directories form a cycle. */
     private static final int DEEPEST = 64;
 
     private record Entry(long parent, long type, String name, String digest) {}
 
     private ClusterDatabase() {}
 
-    /** SHA-256 of each file, by its path. */
+    /** Returns the SHA-256 of each file, by path. */
     static Map<String, String> files(SqliteImage image) throws StoreException {
         Map<Long, Entry> entries = new HashMap<>();
         image.each("SELECT inode, parent, type, name, data FROM tree WHERE inode <> 0", row -> {

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a copy of a node's configuration holds, without anything that is in its files.
+ * A summary of a configuration backup, without any file contents.
  *
- * @param node whose it is
- * @param cluster the cluster that the node belonged to; empty for a standalone node
- * @param made when the copy was made, by the node's clock
- * @param proxmox the version of Proxmox VE
- * @param clusterFiles how many files {@code /etc/pve} had
- * @param hostFiles how many files of the host itself are in it
- * @param members the nodes of the cluster, or the one that there is
- * @param users how many users of Proxmox VE
- * @param tokens how many API tokens
- * @param guests how many virtual machines and containers
- * @param storages how many storages are configured
- * @param faults why it is not whole; empty when all is there and as it was written
+ * @param node the node that was backed up
+ * @param cluster the node's cluster; empty for a standalone node
+ * @param made the creation time, according to the node's clock
+ * @param proxmox the Proxmox VE version
+ * @param clusterFiles the number of files in {@code /etc/pve}
+ * @param hostFiles the number of the host's own files
+ * @param members the cluster members, or the standalone node
+ * @param users the number of Proxmox VE users
+ * @param tokens the number of API tokens
+ * @param guests the number of virtual machines and containers
+ * @param storages the number of configured storages
+ * @param faults the integrity problems; empty if the backup is complete and unmodified
  */
 public record ConfigCopy(
         String node,
@@ -40,7 +40,7 @@ public record ConfigCopy(
         faults = List.copyOf(faults);
     }
 
-    /** The same with another fault. */
+    /** Returns a copy with an additional fault. */
     public ConfigCopy with(String fault) {
         List<String> all = new ArrayList<>(faults);
         all.add(fault);

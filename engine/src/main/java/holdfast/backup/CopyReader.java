@@ -25,15 +25,15 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 
 /**
- * Reads a copy of a node's configuration from its beginning to its end, and compares all of it with what the node wrote down when it
- * made the copy. Nothing of it is written to a disk: it is full of secrets.
+ * Reads an entire configuration backup and verifies it against the manifest that the node wrote. The backup contains
+ * secrets, so nothing is written to disk.
  */
 public final class CopyReader {
 
-    /** What is looked into has to fit into the memory: pmxcfs allows 128 MiB (pve-cluster, src/pmxcfs/memdb.h). */
+    /** The maximum size of a file that is parsed in memory. pmxcfs allows 128 MiB (pve-cluster, src/pmxcfs/memdb.h). */
     private static final int LONGEST = 160 << 20;
 
-    /** A name is bytes, which need not be text: a character for each keeps them apart. */
+    /** File names are arbitrary bytes. Mapping each byte to one character keeps them distinct. */
     static final Charset NAMES = StandardCharsets.ISO_8859_1;
 
     private static final Set<String> LOOKED_INTO = Set.of("config.db", "pve/user.cfg", "pve/storage.cfg");
@@ -45,8 +45,10 @@ public final class CopyReader {
     private CopyReader() {}
 
     /**
-     * @param file as it lies there, without its encryption; read to its end, and closed
-     * @throws NoCopyException when it is none
+     * Reads and verifies a backup.
+     *
+     * @param file the decrypted backup; it is read to the end and closed
+     * @throws NoCopyException if it is not a configuration backup
      */
     public static ConfigCopy read(InputStream file) throws NoCopyException {
         Map<String, String> digests = new LinkedHashMap<>();
@@ -61,21 +63,21 @@ public final class CopyReader {
             for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
                 String name = entry.getName();
                 if (digests.size() > MEMBERS || (LOOKED_INTO.contains(name) && entry.getSize() > LONGEST)) {
-                    throw new NoCopyException("it is larger than any configuration: %s".formatted(name));
+                    throw new NoCopyException(
+                            "the archive is too large to be a configuration backup (at %s)".formatted(name));
                 }
                 if (manifest == null) {
                     if (!name.equals(Manifest.NAME) || !entry.isFile() || entry.getSize() > LONGEST) {
-                        throw new NoCopyException(
-                                "it was not made by holdfast: its first file is no list of the others");
+                        throw new NoCopyException("the first file in the archive is not a holdfast manifest");
                     }
                     manifest = Manifest.parse(new String(tar.readAllBytes(), NAMES));
                 } else if (entry.isLink()) {
-                    // Another name of a file that is there already.
+                    // A hard link to an earlier file.
                     digests.put(name, digests.getOrDefault(entry.getLinkName(), ""));
                 } else if (LOOKED_INTO.contains(name)) {
                     byte[] content = new byte[(int) entry.getSize()];
                     if (tar.readNBytes(content, 0, content.length) < content.length) {
-                        throw new EOFException(name + " ends too early");
+                        throw new EOFException(name + " is truncated");
                     }
                     digests.put(name, Digests.sha256(content));
                     wanted.put(name, content);
@@ -83,16 +85,16 @@ public final class CopyReader {
                     digests.put(name, Digests.sha256(tar));
                 }
             }
-            // gzip's own sum stands behind the last block.
+            // The gzip checksum follows the last block.
             unpacked.transferTo(OutputStream.nullOutputStream());
         } catch (IOException | IllegalArgumentException e) {
             if (manifest == null) {
-                throw new NoCopyException("it does not open as a tar archive that gzip has packed: " + reason(e));
+                throw new NoCopyException("not a valid tar.gz archive: " + reason(e));
             }
-            faults.add("it is cut off, or damaged, after %d files: %s".formatted(digests.size(), reason(e)));
+            faults.add("the archive is truncated or corrupt after %d files: %s".formatted(digests.size(), reason(e)));
         }
         if (manifest == null) {
-            throw new NoCopyException("it is empty");
+            throw new NoCopyException("the archive is empty");
         }
         compare(manifest, digests, faults);
         Set<String> inDatabase = database(wanted.get("config.db"), digests, faults);
@@ -101,7 +103,7 @@ public final class CopyReader {
 
     private static String reason(Exception problem) {
         return problem instanceof EOFException || problem.getMessage() == null
-                ? "it ends too early"
+                ? "unexpected end of file"
                 : problem.getMessage();
     }
 
@@ -120,11 +122,11 @@ public final class CopyReader {
                 .filter(name -> !manifest.digests().containsKey(name))
                 .toList();
         fault("is missing", "are missing", missing, faults);
-        fault("is not as it was copied", "are not as they were copied", changed, faults);
-        fault("was put in later", "were put in later", added, faults);
+        fault("was modified after the backup", "were modified after the backup", changed, faults);
+        fault("was added after the backup", "were added after the backup", added, faults);
         for (String needed : List.of("config.db", "host/etc/hosts")) {
             if (!manifest.digests().containsKey(needed)) {
-                faults.add("there is no %s in it".formatted(needed));
+                faults.add("the backup does not contain %s".formatted(needed));
             }
         }
     }
@@ -135,11 +137,11 @@ public final class CopyReader {
             faults.add(
                     names.size() == 1
                             ? first + " " + one
-                            : "%d files %s, such as %s".formatted(names.size(), several, first));
+                            : "%d files %s, including %s".formatted(names.size(), several, first));
         }
     }
 
-    /** The files that the cluster's database holds, by their paths below {@code /etc/pve}. */
+    /** Returns the paths, relative to {@code /etc/pve}, of the files in the cluster database. */
     private static Set<String> database(
             byte @org.jspecify.annotations.Nullable [] file, Map<String, String> digests, List<String> faults) {
         Set<String> paths = new TreeSet<>();
@@ -149,7 +151,7 @@ public final class CopyReader {
         try (SqliteImage image = SqliteImage.open(file)) {
             List<String> damage = image.damage();
             if (!damage.isEmpty()) {
-                faults.add("config.db is damaged: " + damage.getFirst());
+                faults.add("config.db is corrupt: " + damage.getFirst());
                 return paths;
             }
             Map<String, String> files = ClusterDatabase.files(image);
@@ -158,8 +160,8 @@ public final class CopyReader {
                     .map(Map.Entry::getKey)
                     .toList();
             fault(
-                    "is another one in config.db than beside it",
-                    "are others in config.db than beside it",
+                    "differs between config.db and the archive",
+                    "differ between config.db and the archive",
                     other,
                     faults);
             List<String> unknown = digests.keySet().stream()
@@ -167,11 +169,11 @@ public final class CopyReader {
                     .toList();
             fault("is not in config.db", "are not in config.db", unknown, faults);
             if (files.isEmpty()) {
-                faults.add("config.db has no files in it");
+                faults.add("config.db contains no files");
             }
             paths.addAll(files.keySet());
         } catch (StoreException e) {
-            faults.add("config.db does not open: " + e.why());
+            faults.add("cannot open config.db: " + e.why());
         }
         return paths;
     }
@@ -187,7 +189,7 @@ public final class CopyReader {
                 .map(path -> path.split("/")[1])
                 .collect(Collectors.toCollection(TreeSet::new));
         if (manifest.made().isEmpty()) {
-            faults.add("it does not tell when it was made");
+            faults.add("the manifest has no creation time");
         }
         return new ConfigCopy(
                 manifest.fact("node").orElse("?"),

@@ -10,29 +10,34 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The first member of a copy: whose it is, and the digest of everything else.
+ * The first file in a backup: its metadata and the digests of all other files.
  *
- * @param facts such as {@code node} and {@code made}
- * @param digests SHA-256 in hexadecimal digits, by the member's name
+ * @param facts metadata such as {@code node} and {@code made}
+ * @param digests the hexadecimal SHA-256 of each file, by name
  */
 record Manifest(Map<String, String> facts, Map<String, String> digests) {
 
     static final String NAME = "manifest";
 
-    /** The first line of what {@code templates/backup/copy.sh.ftl} writes. */
+    /** The first line written by {@code templates/backup/copy.sh.ftl}. */
     private static final String FORMAT = "holdfast.backup/1";
 
     private static final Pattern DIGEST = Pattern.compile("([0-9a-f]{64}) [ *](.+)");
 
-    /** @throws NoCopyException when it is of no copy that is known here */
+    /**
+     * Parses a manifest.
+     *
+     * @throws NoCopyException if the format is not supported
+     */
     static Manifest parse(String text) throws NoCopyException {
         if (text.startsWith("holdfast.backup/") && !text.startsWith(FORMAT + "\n")) {
-            throw new NoCopyException("a newer holdfast made it (%s): update holdfast on this machine"
-                    .formatted(text.lines().findFirst().orElse("")));
+            throw new NoCopyException(
+                    "the backup was created by a newer holdfast (%s): upgrade holdfast on this machine"
+                            .formatted(text.lines().findFirst().orElse("")));
         }
         int end = text.indexOf("\n\n");
         if (!text.startsWith(FORMAT + "\n") || end < 0) {
-            throw new NoCopyException("it was not made by holdfast: its first file is no list of the others");
+            throw new NoCopyException("the first file in the archive is not a holdfast manifest");
         }
         Map<String, String> facts = new HashMap<>();
         text.substring(0, end).lines().skip(1).forEach(line -> {

@@ -1,6 +1,6 @@
 package holdfast.backup;
 
-/** A file is no copy of a node's configuration, or cannot be opened at all. */
+/** Thrown if a file is not a configuration backup or cannot be opened. */
 public final class NoCopyException extends Exception {
 
     private static final long serialVersionUID = 1;
@@ -9,7 +9,7 @@ public final class NoCopyException extends Exception {
         super(why);
     }
 
-    /** The reason, for a person. */
+    /** Returns the human-readable reason. */
     public String why() {
         return String.valueOf(getMessage());
     }

@@ -1,4 +1,4 @@
-/** What a copy of a node's configuration holds, and whether it is whole. */
+/** Reads configuration backups and verifies their integrity. */
 @NullMarked
 package holdfast.backup;
 

@@ -7,33 +7,35 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One line of a run's journal. Entries are only ever added; a later one tells what became of an earlier one.
+ * One line of a run's journal. Entries are append-only; a later entry records the outcome of an earlier one.
  *
- * <p>The properties' names are the file's: journals are read for years, so they stay, whatever becomes of the names here.
+ * <p>The JSON property names are part of the file format. Journals are read for years, so these names must not change
+ * when the Java names do.
  */
 public sealed interface Entry {
 
-    /** The controller's time. */
+    /** Returns the time on the controller. */
     Instant at();
 
     /**
-     * The first line: who began what.
+     * The first line, which describes the run.
      *
-     * @param run the run's id
-     * @param command the verb, {@code fix} or {@code undo}
+     * @param run the run id
+     * @param command {@code fix} or {@code undo}
      * @param check whether it is a dry run
      * @param operator the local user
      * @param controller this machine's name
-     * @param version of holdfast
-     * @param arguments the command line, without secrets (holdfast takes none there)
-     * @param inventory the sources as they were given
-     * @param limit the host pattern; empty for all
-     * @param checks the selected checks' ids
-     * @param nodes the selected nodes by their inventory names
-     * @param undoes the run that this one takes back
-     * @param options what it was told, or took over, about logins and about what is right, with files that can be found
-     *     from any directory; empty in journals of versions that did not record it
-     * @param directory where it was started, since an inventory may name files relative to that; empty as above
+     * @param version the holdfast version
+     * @param arguments the command line, which never contains secrets
+     * @param inventory the inventory sources as given
+     * @param limit the host pattern; empty for all hosts
+     * @param checks the ids of the selected checks
+     * @param nodes the inventory names of the selected nodes
+     * @param undoes the run that this run undoes
+     * @param options the given or inherited login and policy options, with paths that work from any directory; empty in
+     *     journals from versions that did not record them
+     * @param directory the working directory, since an inventory may contain relative paths; empty in the same older
+     *     journals
      */
     record Started(
             @JsonProperty("at") Instant at,
@@ -62,17 +64,17 @@ public sealed interface Entry {
     }
 
     /**
-     * What is going to be done to one target, complete enough to do it and to take it back.
+     * The plan for one target, with enough detail to apply and to undo it.
      *
-     * @param target a node's name, or {@code cluster NAME}
-     * @param node the node that the changes are made on: the target, or the cluster's member that was chosen
-     * @param members for a cluster the inventory names of all members, that the effect is verified on
-     * @param checks the failed checks that this mends
-     * @param guarded whether it can cut off access
-     * @param files every file with its content before and after
-     * @param commands in the order in which they run, after the files
-     * @param validations commands that are run before anything takes effect
-     * @param reloads commands that make services read their files
+     * @param target a node name, or {@code cluster NAME}
+     * @param node the node that is changed: the target itself or the chosen cluster member
+     * @param members for a cluster, the inventory names of all members, on which the result is verified
+     * @param checks the failed checks that the plan fixes
+     * @param guarded whether the change can cut off access
+     * @param files every file, with its content before and after
+     * @param commands the commands in execution order, run after the files are written
+     * @param validations the commands that run before anything takes effect
+     * @param reloads the commands that make services reload their files
      */
     record Planned(
             @JsonProperty("at") Instant at,
@@ -97,10 +99,10 @@ public sealed interface Entry {
     }
 
     /**
-     * How far a target is.
+     * The progress on a target.
      *
-     * @param step its name, such as {@code validate}
-     * @param message what came of it; may be empty
+     * @param step the step name, such as {@code validate}
+     * @param message the result; may be empty
      */
     record Step(
             @JsonProperty("at") Instant at,
@@ -109,14 +111,14 @@ public sealed interface Entry {
             @JsonProperty("message") String message)
             implements Entry {
 
-        /** The step as people read it; a journal keeps the name that programs know. */
+        /** Returns the step name shown to users. The journal stores the stable internal name. */
         public String words() {
             return step.replace("way back", "rollback");
         }
     }
 
     /**
-     * What became of a target. A run that was killed has planned targets without this line.
+     * The outcome for a target. In a killed run, planned targets may lack this line.
      *
      * @param message one sentence
      */
@@ -130,55 +132,55 @@ public sealed interface Entry {
     /**
      * The last line.
      *
-     * @param exitCode what the process ended with
+     * @param exitCode the exit code of the process
      */
     record Ended(
             @JsonProperty("at") Instant at,
             @JsonProperty("exitCode") int exitCode) implements Entry {}
 
     /**
-     * A line that a later version wrote; only ever read.
+     * A line written by a newer version. It can be read but not written.
      *
-     * @param at {@link Instant#EPOCH} where it tells no time
-     * @param type its kind
-     * @param line the whole line as it stands there
+     * @param at the time, or {@link Instant#EPOCH} if the line has none
+     * @param type the entry type
+     * @param line the raw line
      */
     record Other(Instant at, String type, String line) implements Entry {}
 
-    /** What became of a target. */
+    /** The outcome for a target. */
     enum State {
-        /** Changed, proved and confirmed. */
+        /** Changed, verified and confirmed. */
         APPLIED,
         /** There was nothing to do. */
         UNCHANGED,
-        /** Something went wrong, and everything was put back and read back. */
+        /** The change failed, and the rollback was completed and verified. */
         ROLLED_BACK,
-        /** Something went wrong, and it is not known whether everything was put back. */
+        /** The change failed, and the rollback could not be confirmed. */
         UNCONFIRMED,
-        /** It was not allowed to begin: the lock, quorum, a changed file; nothing was touched. */
+        /** A precondition failed, such as the lock, quorum or a modified file. Nothing was changed. */
         REFUSED,
-        /** The run stopped before its turn came. */
+        /** The run stopped before it reached this target. */
         NOT_TOUCHED;
 
-        /** As reports spell it: lower case with dashes. */
+        /** Returns the name used in reports: lower case with dashes. */
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
     /**
-     * A file before and after.
+     * A file before and after the change.
      *
-     * @param path on the node
-     * @param before its bytes in Base64; empty where there was no file, or where {@code keptOnNode}
-     * @param after likewise
-     * @param existed whether there was a file before
-     * @param exists whether there is one after
-     * @param beforeDigest the SHA-256 of its bytes before; empty when there was none
-     * @param afterDigest the SHA-256 after; empty when there is none, or when a command makes it
-     * @param live whether writing it is what makes it take effect
-     * @param keptOnNode whether its content may not leave the node (a private key): only the node can put it back
-     * @param diff the unified diff that the operator was shown
+     * @param path the path on the node
+     * @param before the previous content in Base64; empty if the file did not exist or {@code keptOnNode} is set
+     * @param after the new content, likewise
+     * @param existed whether the file existed before
+     * @param exists whether the file exists afterward
+     * @param beforeDigest the SHA-256 of the previous content; empty if the file did not exist
+     * @param afterDigest the SHA-256 of the new content; empty if there is no file or a command creates it
+     * @param live whether the file takes effect as soon as it is written
+     * @param keptOnNode whether the content must stay on the node (a private key), so that only the node can restore it
+     * @param diff the unified diff shown to the operator
      */
     record FileChange(
             @JsonProperty("path") String path,
@@ -192,7 +194,7 @@ public sealed interface Entry {
             @JsonProperty("keptOnNode") boolean keptOnNode,
             @JsonProperty("diff") String diff) {}
 
-    /** A command with what takes it back. */
+    /** A command and the command that undoes it. */
     record CommandChange(
             @JsonProperty("command") String command,
             @JsonProperty("purpose") String purpose,
@@ -203,7 +205,7 @@ public sealed interface Entry {
         }
     }
 
-    /** A command and what it is for. */
+    /** A command and its purpose. */
     record Purpose(
             @JsonProperty("command") String command,
             @JsonProperty("purpose") String purpose) {}

@@ -12,12 +12,12 @@ import java.util.Arrays;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The journal of a run that is under way. Safe for use by several threads. A line that {@link #add} has returned from
- * is on the disk: what it announces may be done.
+ * The journal of a run in progress. Thread-safe. When {@link #add} returns, the line is on disk and the action it
+ * records may proceed.
  */
 public final class Journal implements AutoCloseable {
 
-    /** The largest journal in bytes: a larger one could not be read back, and so not be undone. */
+    /** The maximum size in bytes. A larger journal could not be read back, so its run could not be undone. */
     static final int LIMIT = 64 << 20;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -34,28 +34,27 @@ public final class Journal implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** The run's id. */
+    /** Returns the run id. */
     public String run() {
         return run;
     }
 
-    /** Where it is kept, to be shown to a person. */
+    /** Returns the journal's path, for display. */
     public Path file() {
         return file;
     }
 
     /**
-     * Adds a line and waits until the disk has it. An interrupt of the thread is kept, and does not harm the journal.
+     * Appends a line and syncs it to disk. A thread interrupt is preserved and does not damage the journal.
      *
-     * @throws JournalException when it could not be written: what the entry announces must not be done
+     * @throws JournalException if the line could not be written, in which case the action must not proceed
      * @throws IllegalArgumentException for an {@link Entry.Other}
      */
     public void add(Entry entry) throws JournalException {
         lock.lock();
         try {
             if (broken) {
-                throw new JournalException(
-                        "the journal %s could not be written before, and nothing is added to it", file);
+                throw new JournalException("cannot append to the journal %s because an earlier write failed", file);
             }
             byte[] line = Lines.write(entry, previous);
             if (length + line.length + 1 > LIMIT) {
@@ -84,7 +83,7 @@ public final class Journal implements AutoCloseable {
                     channel.force(false);
                     return;
                 } catch (ClosedByInterruptException e) {
-                    // Java closes the channel under an interrupted thread; the line has to be written all the same.
+                    // Java closes the channel when the thread is interrupted, but the line must still be written.
                     interrupted |= Thread.interrupted();
                     channel = FileChannel.open(
                             file, StandardOpenOption.WRITE, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);
@@ -106,11 +105,11 @@ public final class Journal implements AutoCloseable {
         try {
             channel.truncate(length);
         } catch (IOException e) {
-            // A torn last line is understood when the journal is read.
+            // Readers tolerate an incomplete last line.
         }
     }
 
-    /** Closes the file; nothing can be added any more. */
+    /** Closes the file. No more entries can be added. */
     @Override
     public void close() throws JournalException {
         lock.lock();

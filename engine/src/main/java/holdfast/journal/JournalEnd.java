@@ -1,10 +1,10 @@
 package holdfast.journal;
 
 /**
- * How far a journal goes. Since every line carries the digest of the line before it, this vouches for all of it.
+ * The end of a journal. Each line contains the digest of the previous one, so this covers the entire journal.
  *
- * @param run the run's id
- * @param lines how many lines it has
- * @param digest SHA-256 of the last line without its line feed, 64 lower-case hexadecimal digits
+ * @param run the run id
+ * @param lines the number of lines
+ * @param digest the SHA-256 of the last line without its newline, as 64 lower-case hexadecimal digits
  */
 public record JournalEnd(String run, int lines, String digest) {}

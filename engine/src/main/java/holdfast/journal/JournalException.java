@@ -2,7 +2,7 @@ package holdfast.journal;
 
 import com.google.errorprone.annotations.FormatMethod;
 
-/** A journal cannot be written or cannot be believed; the message names it and says what to do. */
+/** Thrown if a journal cannot be written or read, or is corrupt. The message names the journal and says what to do. */
 public final class JournalException extends Exception {
 
     private static final long serialVersionUID = 1L;
@@ -17,7 +17,7 @@ public final class JournalException extends Exception {
         super(message.formatted(args), cause);
     }
 
-    /** The message, never null. */
+    /** Returns the message, never null. */
     public String why() {
         return String.valueOf(getMessage());
     }

@@ -14,12 +14,12 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One entry as one line of JSON. Every line ends with two digests: {@code previous}, of the whole line before it, and
- * {@code digest}, of its own bytes up to there, since nothing follows the last line that could vouch for it.
+ * Encodes an entry as one line of JSON. Each line ends with two digests: {@code previous} covers the entire previous
+ * line, and {@code digest} covers the line's own bytes up to that point, because no later line protects the last one.
  */
 final class Lines {
 
-    /** What the first line has as {@code previous}. */
+    /** The value of {@code previous} in the first line. */
     static final String NOTHING_BEFORE = "0".repeat(64);
 
     private static final String TAIL = ",\"digest\":\"";
@@ -27,14 +27,14 @@ final class Lines {
 
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-            // A later version may write more than this one knows.
+            // A newer version may write additional fields.
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
             .build();
 
     private Lines() {}
 
-    /** The line without its line feed. */
+    /** Encodes an entry, without the newline. */
     static byte[] write(Entry entry, String previous) {
         ObjectNode json = MAPPER.createObjectNode();
         json.put("type", type(entry));
@@ -50,22 +50,22 @@ final class Lines {
     }
 
     /**
-     * The entry of a line without its line feed.
+     * Decodes a line without its newline.
      *
-     * @throws Broken when the line is not what was written, or does not follow the line with this digest
+     * @throws Broken if the line was modified or does not follow the line with this digest
      */
     static Entry read(byte[] line, String previous) throws Broken {
         if (!isWhole(line)) {
-            throw new Broken("it was changed after it was written: its digest does not fit");
+            throw new Broken("the line was modified after it was written: its digest does not match");
         }
         JsonNode json;
         try {
             json = MAPPER.readTree(line);
         } catch (JacksonException e) {
-            throw new Broken("it is not JSON: " + e.getOriginalMessage());
+            throw new Broken("invalid JSON: " + e.getOriginalMessage());
         }
         if (!json.path("previous").asString("").equals(previous)) {
-            throw new Broken("it does not follow the line before it: a line is missing, was changed or has moved");
+            throw new Broken("the hash chain is broken here: an earlier line was removed, modified or moved");
         }
         String type = json.path("type").asString("");
         try {
@@ -78,7 +78,7 @@ final class Lines {
                 default -> new Entry.Other(at(json), type, new String(line, StandardCharsets.UTF_8));
             };
         } catch (JacksonException e) {
-            throw new Broken("it is not a line of the type '%s': %s".formatted(type, e.getOriginalMessage()));
+            throw new Broken("not a valid '%s' entry: %s".formatted(type, e.getOriginalMessage()));
         }
     }
 
@@ -119,11 +119,11 @@ final class Lines {
             case Entry.Finished finished -> "finished";
             case Entry.Ended ended -> "ended";
             case Entry.Other other ->
-                throw new IllegalArgumentException("a line of the type " + other.type() + " is only read");
+                throw new IllegalArgumentException("an entry of type " + other.type() + " cannot be written");
         };
     }
 
-    /** Why a line cannot be believed. */
+    /** Thrown if a line is corrupt. */
     static final class Broken extends Exception {
 
         private static final long serialVersionUID = 1L;

@@ -2,28 +2,28 @@ package holdfast.journal;
 
 import java.util.Locale;
 
-/** What became of a run as a whole, the mildest first. */
+/** The overall outcome of a run, least severe first. */
 public enum Outcome {
-    /** It only showed what it would do. */
+    /** The run only showed its plan. */
     DRY_RUN,
-    /** Everything was as it should be. */
+    /** No changes were needed. */
     UNCHANGED,
-    /** Everything that was planned was done and proved. */
+    /** All planned changes were applied and verified. */
     APPLIED,
-    /** It stopped before anything was touched. */
+    /** The run stopped before changing anything. */
     NOT_TOUCHED,
-    /** It was not allowed to begin anywhere. */
+    /** The run was refused on every target. */
     REFUSED,
     /** Some targets were changed; others were refused or not reached. */
     PARTLY_APPLIED,
-    /** At least one target was put back as it was. */
+    /** At least one target was rolled back. */
     ROLLED_BACK,
-    /** It has no end: it was cut off, or is still under way. */
+    /** The journal has no end: the run was interrupted or is still in progress. */
     INTERRUPTED,
-    /** Of at least one target it is not known whether it was put back: a person must look. */
+    /** The rollback of at least one target is unconfirmed and needs manual intervention. */
     UNCONFIRMED;
 
-    /** As reports spell it: lower case with dashes. */
+    /** Returns the name used in reports: lower case with dashes. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

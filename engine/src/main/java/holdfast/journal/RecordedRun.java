@@ -9,30 +9,30 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A run as its journal tells it; every line was found unchanged and in its place.
+ * A run as recorded in its journal, after every line has been verified.
  *
- * @param id the run's id
- * @param entries in the order in which they were written, at least the {@link Entry.Started}
- * @param torn whether an unfinished line at the end was left out: the controller stopped while it wrote it
+ * @param id the run id
+ * @param entries the entries in order, beginning with {@link Entry.Started}
+ * @param torn whether an incomplete last line was ignored, because the controller stopped while writing it
  */
 public record RecordedRun(String id, List<Entry> entries, boolean torn) {
 
-    /** What a process ends with that a person stopped. */
+    /** The exit code of a process that the user interrupted. */
     private static final int INTERRUPTED = 130;
 
     public RecordedRun {
         entries = List.copyOf(entries);
         if (entries.isEmpty() || !(entries.getFirst() instanceof Entry.Started)) {
-            throw new IllegalArgumentException("a run starts with its start");
+            throw new IllegalArgumentException("the first entry must be a start entry");
         }
     }
 
-    /** Who began what. */
+    /** Returns the start entry. */
     public Entry.Started started() {
         return (Entry.Started) entries.getFirst();
     }
 
-    /** The plan of each target, in the order of the journal; the last one of a target that was planned twice. */
+    /** Returns the latest plan of each target, in journal order. */
     public Map<String, Entry.Planned> planned() {
         Map<String, Entry.Planned> plans = new LinkedHashMap<>();
         for (Entry entry : entries) {
@@ -43,7 +43,7 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
         return Collections.unmodifiableMap(plans);
     }
 
-    /** The targets with a plan or an end, in the order of the journal. */
+    /** Returns the targets that have a plan or an outcome, in journal order. */
     public List<String> targets() {
         Set<String> targets = new LinkedHashSet<>();
         for (Entry entry : entries) {
@@ -56,7 +56,7 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
         return List.copyOf(targets);
     }
 
-    /** What became of a target; empty when it was cut off. */
+    /** Returns the outcome for a target; empty if it was interrupted. */
     public Optional<Entry.Finished> finished(String target) {
         Optional<Entry.Finished> last = Optional.empty();
         for (Entry entry : entries) {
@@ -67,12 +67,12 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
         return last;
     }
 
-    /** What became of a target; empty when it was cut off. */
+    /** Returns the outcome for a target; empty if it was interrupted. */
     public Optional<Entry.State> stateOf(String target) {
         return finished(target).map(Entry.Finished::state);
     }
 
-    /** The steps of a target, in order. */
+    /** Returns the steps of a target, in order. */
     public List<Entry.Step> steps(String target) {
         return entries.stream()
                 .filter(Entry.Step.class::isInstance)
@@ -81,7 +81,7 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
                 .toList();
     }
 
-    /** The last line; empty when the run was cut off or is still under way. */
+    /** Returns the end entry; empty if the run was interrupted or is still in progress. */
     public Optional<Entry.Ended> ended() {
         Optional<Entry.Ended> last = Optional.empty();
         for (Entry entry : entries) {
@@ -92,7 +92,7 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
         return last;
     }
 
-    /** What became of it as a whole; the worst of what happened wins. */
+    /** Returns the overall outcome. The most severe result takes precedence. */
     public Outcome outcome() {
         List<String> targets = targets();
         Set<Entry.State> states = new LinkedHashSet<>();
@@ -123,7 +123,7 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
         return Outcome.UNCHANGED;
     }
 
-    /** Whether there is something that {@code holdfast undo} can put back: a change that was applied or cut off. */
+    /** Whether {@code holdfast undo} has anything to restore: a change that was applied or interrupted. */
     public boolean canBeUndone() {
         if (started().check()) {
             return false;
@@ -136,9 +136,9 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
     }
 
     /**
-     * The nodes of the targets that are not as they were wanted, by their inventory names and in the order of the
-     * journal; for a cluster the member that its changes were made on. Nodes without a plan and an end are not among
-     * them. None for a dry run.
+     * Returns the inventory names of the targets that did not reach the desired state, in journal order. For a cluster,
+     * this is the member that was changed. Nodes with neither a plan nor an outcome are excluded, and a dry run has
+     * none.
      */
     public List<String> failedNodes() {
         if (started().check()) {
@@ -159,15 +159,15 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
         return List.copyOf(failed);
     }
 
-    /** The same without the entries. */
+    /** Returns a summary without the entries. */
     public Summary summary() {
         return new Summary(id, started(), outcome(), failedNodes(), torn);
     }
 
     /**
-     * What a list of runs needs; small, since a journal may hold the files of a whole fleet.
+     * The data needed to list a run. It is small, whereas a journal may contain the files of an entire fleet.
      *
-     * @param failedNodes as {@link RecordedRun#failedNodes()}
+     * @param failedNodes see {@link RecordedRun#failedNodes()}
      */
     public record Summary(String id, Entry.Started started, Outcome outcome, List<String> failedNodes, boolean torn) {
         public Summary {

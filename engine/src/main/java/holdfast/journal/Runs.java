@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The directory that keeps the journals of all runs, a directory for each, readable by its owner only. */
+/** The directory that contains the journals, with one private subdirectory per run. */
 public final class Runs {
 
     private static final String JOURNAL = "journal.jsonl";
@@ -43,21 +43,25 @@ public final class Runs {
 
     private final Path directory;
 
-    /** @param directory made when the first run is recorded */
+    /**
+     * Creates an instance for a directory.
+     *
+     * @param directory created when the first run is recorded
+     */
     public Runs(Path directory) {
         this.directory = directory;
     }
 
-    /** Where the runs are kept. */
+    /** Returns the directory. */
     public Path directory() {
         return directory;
     }
 
     /**
-     * Begins the journal of a new run.
+     * Creates the journal of a new run.
      *
      * @param id letters, digits and dashes; ids sort by time
-     * @throws JournalException when it cannot be written there, or when what is there is not ours alone
+     * @throws JournalException if the journal cannot be created, or other users can write to the directory
      */
     public Journal create(String id) throws JournalException {
         checked(id);
@@ -66,9 +70,9 @@ public final class Runs {
             makeDirectory();
             Files.createDirectory(run, PRIVATE_DIRECTORY);
         } catch (FileAlreadyExistsException e) {
-            throw new JournalException(e, "cannot begin the journal %s: the run is there already", run);
+            throw new JournalException(e, "cannot create the journal %s: the run already exists", run);
         } catch (IOException e) {
-            throw Trouble.of(e, "begin", run);
+            throw Trouble.of(e, "create", run);
         }
         Path file = run.resolve(JOURNAL);
         try {
@@ -85,28 +89,27 @@ public final class Runs {
             force(directory);
             return new Journal(id, file, channel);
         } catch (IOException e) {
-            throw Trouble.of(e, "begin", file);
+            throw Trouble.of(e, "create", file);
         }
     }
 
     private void makeDirectory() throws IOException, JournalException {
         if (Files.isSymbolicLink(directory)) {
             throw new JournalException(
-                    "%s is a symbolic link, and journals are not written through one; replace it with a directory",
+                    "the journal directory %s is a symbolic link, which holdfast does not follow; replace it with a directory",
                     directory);
         }
-        // Also its parents: the XDG specification wants them private.
+        // The XDG specification requires the parent directories to be private too.
         Files.createDirectories(directory, PRIVATE_DIRECTORY);
     }
 
-    /** A directory that others can write to lets them exchange what an undo would put on nodes. */
+    /** Rejects a directory that other users can write to. They could change what an undo writes to nodes. */
     private void mustBeOurs(Path justMade) throws IOException, JournalException {
         if (!Files.getAttribute(directory, "unix:uid", LinkOption.NOFOLLOW_LINKS)
                 .equals(Files.getAttribute(justMade, "unix:uid", LinkOption.NOFOLLOW_LINKS))) {
             Files.delete(justMade);
             throw new JournalException(
-                    "%s belongs to %s, and journals are not kept in another user's directory; "
-                            + "set XDG_STATE_HOME to a directory of yours",
+                    "the journal directory %s is owned by another user (%s); set XDG_STATE_HOME to a directory that you own",
                     directory,
                     Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).getName());
         }
@@ -115,12 +118,12 @@ public final class Runs {
                 || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
             Files.delete(justMade);
             throw new JournalException(
-                    "%s can be written by others, who could change what an undo puts back; run: chmod go-w %s",
+                    "%s is writable by other users, who could change what an undo restores; run: chmod go-w %s",
                     directory, directory);
         }
     }
 
-    /** The name of a new file is on the disk only when its directory is. */
+    /** Syncs a directory, which makes the names of new files in it durable. */
     private static void force(Path path) throws IOException {
         try (FileChannel opened = FileChannel.open(path, StandardOpenOption.READ)) {
             opened.force(true);
@@ -128,21 +131,21 @@ public final class Runs {
     }
 
     /**
-     * A recorded run.
+     * Reads a recorded run.
      *
-     * @param id the run's id, or the beginning of it that no other run shares
-     * @throws JournalException when there is no such run, or its journal cannot be read or believed; a line at fault
-     *     is named by its number
+     * @param id the run id or a unique prefix of it
+     * @throws JournalException if the run does not exist or its journal is unreadable or corrupt; the message gives the
+     *     line number
      */
     public RecordedRun read(String id) throws JournalException {
         return recorded(resolved(id));
     }
 
     /**
-     * The newest run that has changed something which can be put back, and is still in force somewhere: an undo is passed
-     * over with what it took back.
+     * Returns the newest run whose changes can be undone and are still in effect on some target. Undo runs and the runs
+     * that they undid are skipped.
      *
-     * @throws JournalException when there is none, or when a newer journal cannot be believed: it might be the one
+     * @throws JournalException if there is none, or if a newer journal is corrupt, since that might be the run
      */
     public RecordedRun last() throws JournalException {
         Undone undone = new Undone();
@@ -162,22 +165,23 @@ public final class Runs {
         }
         throw undo.isPresent()
                 ? new JournalException(
-                        "every run in %s is undone already; to take back the last undo: undo %s", directory, undo.get())
-                : new JournalException("no run in %s has changed anything that can be put back", directory);
+                        "all runs in %s have already been undone; to revert the last undo, run: holdfast undo %s",
+                        directory, undo.get())
+                : new JournalException("no run in %s has changes that can be undone", directory);
     }
 
     /**
-     * What became of a target that was put back.
+     * How a target was undone.
      *
-     * @param undo the run that did it
-     * @param changedAgain the newest run that has changed the target since; what is there now is that one's
+     * @param undo the run that undid it
+     * @param changedAgain the newest run that has changed the target since, and is responsible for its current state
      */
     public record PutBack(String undo, Optional<String> changedAgain) {}
 
     /**
-     * What later runs have put back of a run, by target; an undo that was undone itself does not count.
+     * Returns the targets of a run that later runs have undone. An undo that was itself undone does not count.
      *
-     * @throws JournalException when the directory itself cannot be read; a later journal that cannot be is passed over
+     * @throws JournalException if the directory cannot be read; unreadable later journals are skipped
      */
     public Map<String, PutBack> undone(RecordedRun run) throws JournalException {
         Undone undone = new Undone();
@@ -199,7 +203,7 @@ public final class Runs {
                     }
                 }
             } catch (JournalException e) {
-                // Its own verbs tell that; it says nothing of this run.
+                // Commands on that run report the error. It is irrelevant to this run.
             }
             undone.of(run.id())
                     .forEach((target, undo) -> putBack.computeIfAbsent(
@@ -212,7 +216,7 @@ public final class Runs {
         return run.stateOf(target).equals(Optional.of(Entry.State.APPLIED));
     }
 
-    /** What undos took back; it is shown the runs from the newest to the oldest. */
+    /** Tracks what was undone. Runs must be passed from newest to oldest. */
     private static final class Undone {
         private final Map<String, Map<String, String>> byRun = new HashMap<>();
 
@@ -220,7 +224,7 @@ public final class Runs {
             return Map.copyOf(byRun.getOrDefault(run, Map.of()));
         }
 
-        /** Whether something of a run is in force; what an undo has put back is noted. */
+        /** Whether any change of the run is still in effect. For an undo run, also records what it undid. */
         boolean leavesAnythingOf(RecordedRun run) {
             Set<String> left = new HashSet<>(run.planned().keySet());
             left.removeAll(of(run.id()).keySet());
@@ -238,10 +242,10 @@ public final class Runs {
     }
 
     /**
-     * All runs, oldest first.
+     * Returns all runs, oldest first.
      *
-     * @param broken is told of each run that cannot be read
-     * @throws JournalException when the directory itself cannot be read; a missing one holds no runs
+     * @param broken called for each run that cannot be read
+     * @throws JournalException if the directory cannot be read; a missing directory has no runs
      */
     public List<RecordedRun.Summary> all(Consumer<JournalException> broken) throws JournalException {
         List<RecordedRun.Summary> runs = new ArrayList<>();
@@ -259,10 +263,10 @@ public final class Runs {
     }
 
     /**
-     * How far a run's journal goes, once every line was found unchanged and in its place.
+     * Verifies every line of a run's journal and returns its end.
      *
-     * @param id the run's whole id
-     * @throws JournalException when it cannot be read or believed
+     * @param id the full run id
+     * @throws JournalException if the journal is unreadable or corrupt
      */
     public JournalEnd end(String id) throws JournalException {
         checked(id);
@@ -271,9 +275,9 @@ public final class Runs {
     }
 
     /**
-     * The ids of all runs with a directory here, readable or not, sorted.
+     * Returns the sorted ids of all runs that have a directory, readable or not.
      *
-     * @throws JournalException when the directory itself cannot be read; a missing one holds no runs
+     * @throws JournalException if the directory cannot be read; a missing directory has no runs
      */
     public List<String> ids() throws JournalException {
         try (Stream<Path> entries = Files.list(directory)) {
@@ -291,7 +295,7 @@ public final class Runs {
         }
     }
 
-    /** Whether a run was cut off before it wrote anything: its directory is there, its journal is missing or empty. */
+    /** Whether a run was interrupted before it wrote anything, leaving a missing or empty journal. */
     public boolean unbegun(String id) {
         try {
             return Files.size(directory.resolve(id).resolve(JOURNAL)) == 0;
@@ -308,12 +312,11 @@ public final class Runs {
         }
         List<String> found = ids.stream().filter(id -> id.startsWith(wanted)).toList();
         if (found.size() > 1) {
-            throw new JournalException(
-                    "the run '%s' is not the only one that begins so: %s", wanted, Plural.list(found, 3));
+            throw new JournalException("run ID '%s' is ambiguous; it matches %s", wanted, Plural.list(found, 3));
         }
         if (found.isEmpty()) {
             throw new JournalException(
-                    "there is no run '%s' in %s%s; 'holdfast history' lists them",
+                    "run '%s' not found in %s%s; to list runs, use 'holdfast history'",
                     wanted, directory, Problems.hint(wanted, ids));
         }
         return found.getFirst();
@@ -322,7 +325,7 @@ public final class Runs {
     private static void checked(String id) throws JournalException {
         if (!ID.matcher(id).matches()) {
             throw new JournalException(
-                    "'%s' is not the id of a run, which looks like 20261122T045259Z-a1b2c3",
+                    "'%s' is not a valid run ID (example: 20261122T045259Z-a1b2c3)",
                     id.length() > 100 ? id.substring(0, 100) + "…" : id);
         }
     }
@@ -331,7 +334,11 @@ public final class Runs {
         return believed(id).run();
     }
 
-    /** @param lastDigest of its last whole line */
+    /**
+     * A verified journal.
+     *
+     * @param lastDigest the digest of its last complete line
+     */
     private record Believed(RecordedRun run, String lastDigest) {}
 
     private Believed believed(String id) throws JournalException {
@@ -350,17 +357,17 @@ public final class Runs {
             try {
                 entry = Lines.read(line, previous);
             } catch (Lines.Broken e) {
-                throw new JournalException(e, "the journal %s, line %d, cannot be believed: %s", file, number, e.why());
+                throw new JournalException(e, "the journal %s is corrupt at line %d: %s", file, number, e.why());
             }
             boolean opening = entry instanceof Entry.Started;
             if (opening != entries.isEmpty()) {
                 throw new JournalException(
-                        "the journal %s, line %d, cannot be believed: %s",
-                        file, number, opening ? "the run starts a second time" : "the run has no start");
+                        "the journal %s is corrupt at line %d: %s",
+                        file, number, opening ? "duplicate start entry" : "missing start entry");
             }
             if (entry instanceof Entry.Started started && !started.run().equals(id)) {
                 throw new JournalException(
-                        "the journal %s, line 1, cannot be believed: it is of the run %s", file, started.run());
+                        "the journal %s is corrupt at line 1: it belongs to run %s", file, started.run());
             }
             entries.add(entry);
             previous = Digests.sha256(line);
@@ -368,7 +375,7 @@ public final class Runs {
         }
         if (entries.isEmpty()) {
             throw new JournalException(
-                    "the journal %s is empty: the run was cut off before it began, and changed nothing", file);
+                    "the journal %s is empty: the run was interrupted before it started and changed nothing", file);
         }
         return new Believed(new RecordedRun(id, entries, start < bytes.length), previous);
     }
@@ -377,16 +384,16 @@ public final class Runs {
         try {
             if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
                 throw new JournalException(
-                        "the journal %s is missing: the run was cut off before it began, or somebody took it away",
+                        "the journal %s is missing: the run was interrupted before it started, or the file was deleted",
                         file);
             }
             if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-                throw new JournalException("the journal %s is not a plain file, and not read", file);
+                throw new JournalException("cannot read the journal %s: not a regular file", file);
             }
             try (InputStream input = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
                 byte[] bytes = input.readNBytes(Journal.LIMIT + 1);
                 if (bytes.length > Journal.LIMIT) {
-                    throw new JournalException("the journal %s is larger than 64 MiB, and not read", file);
+                    throw new JournalException("cannot read the journal %s: larger than 64 MiB", file);
                 }
                 return bytes;
             }

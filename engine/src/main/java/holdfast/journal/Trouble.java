@@ -9,7 +9,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Says what went wrong with a file, and what to do about it. */
+/** Converts I/O errors to exceptions that say what failed and what to do. */
 final class Trouble {
 
     private Trouble() {}
@@ -23,9 +23,9 @@ final class Trouble {
     private static String reason(IOException problem) {
         return switch (problem) {
             case AccessDeniedException denied -> "permission denied";
-            case FileAlreadyExistsException exists -> "something is there already";
+            case FileAlreadyExistsException exists -> "the file already exists";
             case NoSuchFileException missing -> "no such file";
-            case NotDirectoryException file -> "a part of the path is no directory";
+            case NotDirectoryException file -> "part of the path is not a directory";
             case FileSystemException other when other.getReason() != null -> other.getReason();
             default ->
                 Optional.ofNullable(problem.getMessage())
@@ -38,8 +38,8 @@ final class Trouble {
             return "free some space, or set XDG_STATE_HOME to a directory on another disk";
         }
         if (problem instanceof FileAlreadyExistsException || problem instanceof NotDirectoryException) {
-            return "move it away, or set XDG_STATE_HOME to another directory";
+            return "move the conflicting file, or set XDG_STATE_HOME to another directory";
         }
-        return "make it accessible to you, or set XDG_STATE_HOME to a directory of yours";
+        return "check the permissions, or set XDG_STATE_HOME to a directory that you own";
     }
 }

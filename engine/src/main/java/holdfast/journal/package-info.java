@@ -1,4 +1,4 @@
-/** What runs have changed, kept on the controller: enough to explain and to undo it. */
+/** The journal of changes, stored on the controller with enough detail to explain and undo them. */
 @NullMarked
 package holdfast.journal;
 

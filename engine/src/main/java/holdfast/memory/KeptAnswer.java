@@ -3,9 +3,9 @@ package holdfast.memory;
 import java.time.Instant;
 
 /**
- * What a machine answered once, kept for the visits after it.
+ * The output of a probe on one machine, cached for later scans.
  *
- * @param question a digest of the command that was asked: another one's answer is of no use
- * @param at the controller's time of the visit; of a log that is read on, of the last one
+ * @param question a digest of the command; the output of a different command cannot be reused
+ * @param at the controller's time of collection; for an incrementally read log, of the latest read
  */
 public record KeptAnswer(String question, Instant at, String text) {}

@@ -4,14 +4,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which cluster hosts were found in.
+ * The cluster membership found by earlier scans.
  *
- * @param clusterOf what a host's cluster is known by, by the host's name in the inventory
- * @param hosts all that answered, in a cluster or not
+ * @param clusterOf the key of each host's cluster, by inventory name
+ * @param hosts all hosts that were reachable, clustered or not
  */
 public record KnownClusters(Map<String, String> clusterOf, Set<String> hosts) {
 
-    /** Nothing was asked yet. */
+    /** No hosts have been scanned yet. */
     public static final KnownClusters NONE = new KnownClusters(Map.of(), Set.of());
 
     public KnownClusters {

@@ -8,23 +8,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What earlier scans learned of who uses a cluster's API: its logs forget that within about a week.
+ * The API usage of a cluster as recorded by earlier scans. The cluster's own logs cover only about a week.
  *
- * @param told the days that the logs of all members have told of, without a gap; empty where no scan saw them all
- * @param found from when to when scans found each user and token in the cluster's files
- * @param used the addresses that each was used from, with the first and last day
+ * @param told the continuous range of days covered by the logs of all members; empty if no scan has reached them all
+ * @param found the range of days on which scans found each user and token in the cluster's configuration
+ * @param used the source addresses of each user and token, with the first and last day of use
  */
 public record Memory(
         Optional<Days> told, SortedMap<String, Days> found, SortedMap<String, SortedMap<String, Days>> used) {
 
-    /** No scan was here before, or none was stored. */
+    /** No scan has been stored. */
     public static final Memory NONE =
             new Memory(Optional.empty(), Collections.emptySortedMap(), Collections.emptySortedMap());
 
-    /** A first and a last day. */
+    /** An inclusive range of days. */
     public record Days(LocalDate first, LocalDate last) {
 
-        /** From the earlier first to the later last day. */
+        /** Returns the smallest range that contains both. */
         public Days and(Days other) {
             return new Days(
                     first.isBefore(other.first) ? first : other.first, last.isAfter(other.last) ? last : other.last);
@@ -38,17 +38,17 @@ public record Memory(
         used = Collections.unmodifiableSortedMap(copy);
     }
 
-    /** From where somebody was used, with the first and last day of each address. */
+    /** Returns the source addresses of a user or token, each with its first and last day of use. */
     public Map<String, Days> usesOf(String name) {
         return used.getOrDefault(name, Collections.emptySortedMap());
     }
 
-    /** When somebody was used last. */
+    /** Returns the last day on which a user or token was used. */
     public Optional<LocalDate> lastUse(String name) {
         return usesOf(name).values().stream().map(Days::last).max(LocalDate::compareTo);
     }
 
-    /** Whether somebody was not there yet when this memory began, and since when he is. */
+    /** Returns the day on which a user or token was first seen, if that was after recording began. */
     public Optional<LocalDate> newSince(String name) {
         Optional<LocalDate> began = found.values().stream().map(Days::first).min(LocalDate::compareTo);
         return Optional.ofNullable(found.get(name))

@@ -1,4 +1,4 @@
-/** What earlier scans learned and nodes forget, as plain data. */
+/** Plain data from earlier scans that the nodes themselves do not retain. */
 @NullMarked
 package holdfast.memory;
 

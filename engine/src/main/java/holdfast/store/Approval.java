@@ -3,12 +3,12 @@ package holdfast.store;
 import java.time.Instant;
 
 /**
- * Somebody's word that a run shows the fleet as it should be.
+ * A record that a run shows the desired state of the fleet.
  *
- * @param run the approved run's id
- * @param series of that run
- * @param who gave it
- * @param why in their words
- * @param at when
+ * @param run the id of the approved run
+ * @param series the series of that run
+ * @param who the approver
+ * @param why the reason given
+ * @param at the time of approval
  */
 public record Approval(String run, String series, String who, String why, Instant at) {}

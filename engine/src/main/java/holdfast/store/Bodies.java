@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Contents by their ids, those that were used last at hand. */
+/** Loads content by id, with an LRU cache. */
 final class Bodies {
 
-    /** How many bytes are kept at hand. */
+    /** The cache size in bytes. */
     private static final long LIMIT = 8 << 20;
 
     private final Connection connection;
@@ -23,7 +23,11 @@ final class Bodies {
         this.connection = connection;
     }
 
-    /** @throws StoreException when there is none with this id */
+    /**
+     * Returns the content.
+     *
+     * @throws StoreException if the id does not exist
+     */
     byte[] of(int id) throws SQLException, StoreException {
         byte[] body = bodies.get(id);
         if (body == null) {
@@ -31,13 +35,14 @@ final class Bodies {
             body = bodies.get(id);
             if (body == null) {
                 throw new StoreException(
-                        "the content %d of the history is missing; 'holdfast history verify' tells more", id);
+                        "content record %d is missing from the history database; for details, run 'holdfast history verify'",
+                        id);
             }
         }
         return body;
     }
 
-    /** @return nothing where there is none with this id */
+    /** Returns the content, or null if the id does not exist. */
     byte @Nullable [] find(int id) throws SQLException, StoreException {
         if (!bodies.containsKey(id)) {
             fetch(List.of(id));
@@ -45,7 +50,7 @@ final class Bodies {
         return bodies.get(id);
     }
 
-    /** Has them at hand, with few queries. */
+    /** Loads these ids into the cache in batches. */
     void fetch(Collection<Integer> ids) throws SQLException, StoreException {
         List<Integer> missing = new ArrayList<>();
         for (Integer id : ids) {

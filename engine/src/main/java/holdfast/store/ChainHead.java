@@ -18,8 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What this controller wrote last to a store, kept outside of it: a chain cannot show that its end was cut off. A file for
- * each store, replaced as a whole, so that two processes that write at once need no lock: either digest is in the chain.
+ * Records this controller's last history entry outside the database, because a hash chain cannot reveal that it was
+ * truncated. There is one file per database. It is replaced atomically, so concurrent writers cannot corrupt it: either
+ * digest is in the chain.
  */
 final class ChainHead {
 
@@ -29,7 +30,11 @@ final class ChainHead {
     private final Path file;
     private final Path state;
 
-    /** @param state the directory that holdfast keeps its state in */
+    /**
+     * Locates the file for a database.
+     *
+     * @param state holdfast's state directory
+     */
     ChainHead(StoreAddress address, Path state) {
         this.address = address;
         this.state = state;
@@ -37,24 +42,24 @@ final class ChainHead {
                 .resolve(Digests.sha256(address.text()).substring(0, 16));
     }
 
-    /** The digest; empty when this controller wrote nothing to the store. */
+    /** Returns the recorded digest; empty if this controller has never written to the database. */
     Optional<String> digest() throws StoreException {
         try {
             Matcher line = LINE.matcher(Files.readString(file));
             if (!line.matches()) {
                 throw new StoreException(
-                        "%s, which tells what was written last to the history %s, was changed; remove it to go on without",
+                        "%s, which records the last entry written to the history database %s, has been modified; remove the file to continue without it",
                         file, address.text());
             }
             return Optional.of(line.group(1));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            throw new StoreException(e, "%s cannot be read: %s; make it readable for you", file, e);
+            throw new StoreException(e, "cannot read %s: %s; check the file's permissions", file, e);
         }
     }
 
-    /** Whether the store is this user's own, which nobody else writes to: what follows the note was put in. */
+    /** Whether only this user writes to the database, so that any entry after the recorded one indicates tampering. */
     boolean isExclusive() {
         return address instanceof StoreAddress.File named
                 && file.getParent() != null
@@ -62,9 +67,9 @@ final class ChainHead {
                 && named.path().getParent().equals(state.toAbsolutePath().normalize());
     }
 
-    /** Notes the digest of an entry, unless that of a later one is noted already: of two runs that end at once. */
+    /** Records the digest of an entry, unless a concurrent run has already recorded a later one. */
     void note(long seq, String digest) throws StoreException {
-        Path directory = Objects.requireNonNull(file.getParent(), "it has one");
+        Path directory = Objects.requireNonNull(file.getParent(), "parent directory");
         try {
             Files.createDirectories(
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -81,15 +86,14 @@ final class ChainHead {
         } catch (IOException e) {
             throw new StoreException(
                     e,
-                    "the history %s was written, but %s cannot be, which vouches for its end: %s; make its directory "
-                            + "writable for you",
+                    "the history database %s was updated, but its integrity record %s could not be written: %s; check the directory's permissions",
                     address.text(),
                     file,
                     e);
         }
     }
 
-    /** Other threads of this process wait in turn as well: the file system locks for processes only. */
+    /** Acquires the lock, also waiting for other threads: file locks only block other processes. */
     private static FileLock lock(FileChannel channel) throws IOException {
         while (true) {
             try {
@@ -100,7 +104,7 @@ final class ChainHead {
         }
     }
 
-    /** A store that was moved together with this state keeps what vouches for its end. */
+    /** Moves the record when a database is moved together with the state directory. */
     static void moved(StoreAddress.File from, StoreAddress.File to, Path state) throws StoreException {
         ChainHead before = new ChainHead(from, state);
         Optional<String> digest = before.digest();
@@ -111,7 +115,7 @@ final class ChainHead {
             new ChainHead(to, state).note(before.noted(), digest.get());
             Files.delete(before.file);
         } catch (IOException e) {
-            throw new StoreException(e, "%s cannot be read: %s; make it readable for you", before.file, e);
+            throw new StoreException(e, "cannot read %s: %s; check the file's permissions", before.file, e);
         }
     }
 

@@ -4,21 +4,21 @@ import holdfast.journal.Runs;
 import java.util.Optional;
 
 /**
- * What a verification compares a store with, besides itself.
+ * External evidence that a history database is verified against.
  *
  * @param journals the journals on this machine
- * @param head a digest that somebody noted down, which has to be in the chain
+ * @param head a previously noted digest that must be in the chain
  */
 public record Claims(Optional<Journals> journals, Optional<String> head) {
 
-    /** Nothing. */
+    /** No external evidence. */
     public static final Claims NONE = new Claims(Optional.empty(), Optional.empty());
 
     /**
      * The journals of one user on one machine.
      *
      * @param runs the journals
-     * @param operator whose they are
+     * @param operator the user
      * @param controller the machine's name
      */
     public record Journals(Runs runs, String operator, String controller) {}

@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.zip.DataFormatException;
 import org.jspecify.annotations.Nullable;
 
-/** Which hosts of a series were members of one cluster, by all of its runs: one that is silent in the last is still one. */
+/**
+ * Determines cluster membership from all runs of a series, so that a host that was unreachable in the last run still
+ * counts as a member.
+ */
 final class ClusterReader {
 
     private final Connection connection;
@@ -39,7 +42,7 @@ final class ClusterReader {
                 (change, text) -> JsonParts.cluster(text, List.of())
                         .members()
                         .forEach(member -> clusterOf.putIfAbsent(member, Integer.toString(change.subject))));
-        // One that never answered may be a member of anything.
+        // A host that was never reachable could be a member of any cluster.
         Set<String> hosts = new HashSet<>(clusterOf.keySet());
         each(series, Scope.NODE, (change, text) -> {
             if (!hosts.contains(change.name)
@@ -50,7 +53,7 @@ final class ClusterReader {
         return new KnownClusters(clusterOf, hosts);
     }
 
-    /** Hands on what was ever told of the subjects themselves, the newest first. */
+    /** Passes every stored version of the node or cluster records to the consumer, newest first. */
     private void each(String series, String kind, Taker taker) throws SQLException, StoreException {
         List<Change> changes = new ArrayList<>();
         Sql.query(
@@ -78,7 +81,7 @@ final class ClusterReader {
                                     change.patch == null ? body : patch.apply(body, change.patch),
                                     StandardCharsets.UTF_8));
                 } catch (DataFormatException | JsonReader.NoReport e) {
-                    // 'holdfast history verify' tells of what is damaged; the other texts tell enough to divide by.
+                    // 'holdfast history verify' reports the damage. The remaining records are enough to assign shards.
                 }
             }
         }

@@ -4,50 +4,50 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** What SQLite and PostgreSQL do differently. */
+/** The differences between SQLite and PostgreSQL. */
 sealed interface Database permits SqliteDatabase, PostgresqlDatabase {
 
-    /** How long a statement may wait for another process that writes, in milliseconds. */
+    /** How long a statement waits for another writer, in milliseconds. */
     int LOCK_WAIT = 60_000;
 
-    /** Where it is, for messages. */
+    /** Describes the database for messages. */
     String where();
 
     /**
-     * Connects.
+     * Opens a connection.
      *
-     * @throws StoreException when it cannot be reached, or is not ours alone
+     * @throws StoreException if the database is unreachable or writable by other users
      */
     Connection connect() throws StoreException;
 
-    /** Begins a transaction that sees one state of everything. */
+    /** Begins a read transaction with a consistent snapshot. */
     void beginReading(Connection connection) throws SQLException;
 
-    /** Begins a transaction that no other one writes beside; waits for its turn. */
+    /** Begins an exclusive write transaction, waiting for other writers. */
     void beginWriting(Connection connection) throws SQLException;
 
-    /** Ends the transaction. */
+    /** Commits or rolls back the transaction. */
     void end(Connection connection, boolean keep) throws SQLException;
 
-    /** A statement that both understand, but for what stands in comments for one of them. */
+    /** Adapts a portable statement by enabling the comments that are specific to this database. */
     String statement(String sql);
 
-    /** Whether there is a table of this name. */
+    /** Whether a table with this name exists. */
     boolean hasTable(Connection connection, String name) throws SQLException;
 
     /**
-     * A query for the last change of every slot of some subjects up to a run, to be ended by which subjects; its columns are
-     * slot, subject, item, content, digest of the content, patch.
+     * Returns a query for the latest change of each slot up to a run. The caller appends the subject filter. The
+     * columns are slot, subject, item, content, content digest and patch.
      */
     String latest(long run);
 
-    /** Gives back the space of what was deleted. */
+    /** Reclaims the space of deleted rows. */
     void shrink(Connection connection) throws SQLException;
 
-    /** Whether the store may be read and not written. */
+    /** Whether the error means that the database is read-only. */
     boolean isReadOnly(SQLException problem);
 
-    /** What went wrong, and what to do about it. */
+    /** Converts an error to an exception that says what failed and what to do. */
     StoreException explained(SQLException problem, String doing);
 
     /** Runs a statement without parameters. */

@@ -6,19 +6,19 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 
-/** A SHA-256 (FIPS 180-4) in a third of the memory that a text takes: a verification holds one for each finding. */
+/** A SHA-256 digest (FIPS 180-4) that takes a third of the memory of a string. Verification holds one per finding. */
 record Digest(long a, long b, long c, long d) {
 
     static Digest of(byte[] content) {
         return finished(sha256(), content);
     }
 
-    /** @return a digest that is to be fed */
+    /** Returns a new, empty message digest. */
     static MessageDigest sha256() {
         return Digests.newSha256();
     }
 
-    /** Of what this was fed; it can be fed anew afterwards. */
+    /** Completes the message digest, which resets it for reuse. */
     static Digest finished(MessageDigest fed) {
         return read(fed.digest());
     }
@@ -45,7 +45,7 @@ record Digest(long a, long b, long c, long d) {
         return HexFormat.of().formatHex(bytes());
     }
 
-    /** Feeds a text behind its length, so that no two lists of texts are fed the same. */
+    /** Adds a length-prefixed string, so that different lists of strings never produce the same input. */
     static void feed(MessageDigest digest, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         digest.update(ByteBuffer.allocate(4).putInt(bytes.length).array());

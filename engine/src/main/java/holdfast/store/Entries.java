@@ -37,7 +37,7 @@ final class Entries {
                         "SELECT count(*) FROM entry WHERE run = ? AND kind IN ('run', 'operation')",
                         run.id())
                 > 0) {
-            throw new StoreException("the run %s is in %s already", run.id(), database.where());
+            throw new StoreException("run %s already exists in %s", run.id(), database.where());
         }
         Optional<Link> last = Link.last(connection);
         long seq = last.map(Link::seq).orElse(0L) + 1;
@@ -87,7 +87,7 @@ final class Entries {
         return link;
     }
 
-    /** The last approval of each run. */
+    /** Returns the latest approval of each run. */
     Map<String, Approval> approvals() throws SQLException, StoreException {
         Map<String, Approval> approvals = new HashMap<>();
         Link.each(
@@ -134,7 +134,7 @@ final class Entries {
     private StoreException damaged(Link link, JsonReader.NoReport problem) {
         return new StoreException(
                 problem,
-                "the run %s in %s cannot be believed: %s; 'holdfast history verify' tells what else is damaged",
+                "run %s in %s is corrupt: %s; to check the rest of the history, run 'holdfast history verify'",
                 Clean.line(link.run(), 80),
                 database.where(),
                 problem.why());
@@ -149,24 +149,24 @@ final class Entries {
         }
         if (found.size() > 1) {
             throw new StoreException(
-                    "the run '%s' is not the only one that begins so: %s%s",
+                    "run ID '%s' is ambiguous; it matches %s%s",
                     wanted,
                     String.join(", ", found.stream().limit(3).map(Link::run).toList()),
                     found.size() > 3 ? " and others" : "");
         }
         if (found.isEmpty()) {
             if (pruned().contains(wanted)) {
-                throw new StoreException("the run %s was removed from %s by a pruning", wanted, database.where());
+                throw new StoreException("run %s has been pruned from %s", wanted, database.where());
             }
             throw new StoreException(
-                    "there is no run '%s' in %s; 'holdfast history' lists them", wanted, database.where());
+                    "run '%s' not found in %s; to list runs, use 'holdfast history'", wanted, database.where());
         }
         return found.getFirst();
     }
 
     List<Link> begun(String wanted) throws SQLException, StoreException {
         checked(wanted);
-        // An id has none of the characters that mean something in a pattern.
+        // A valid id contains no LIKE wildcards.
         return Link.select(
                 connection,
                 "WHERE kind IN ('run', 'operation') AND run LIKE ? ORDER BY seq DESC LIMIT 4",
@@ -186,7 +186,7 @@ final class Entries {
     void checked(String id) throws StoreException {
         if (!ID.matcher(id).matches()) {
             throw new StoreException(
-                    "'%s' is not the id of a run, which looks like 20261122T045259Z-a1b2c3", Clean.line(id, 100));
+                    "'%s' is not a valid run ID (example: 20261122T045259Z-a1b2c3)", Clean.line(id, 100));
         }
     }
 }

@@ -8,12 +8,19 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Finds a place for temporary files that have to be executed. Hardened machines mount {@code /tmp} with {@code noexec}. */
+/**
+ * Finds a directory for temporary files that must be executable. Hardened machines mount {@code /tmp} with
+ * {@code noexec}.
+ */
 public final class ExecutableDirectory {
 
     private ExecutableDirectory() {}
 
-    /** @throws IOException if there is none, with the reason and what to do */
+    /**
+     * Returns the first usable temporary directory.
+     *
+     * @throws IOException if there is none; the message says why and what to do
+     */
     public static Path temporary() throws IOException {
         List<String> candidates = Stream.of(
                         System.getProperty("java.io.tmpdir"),
@@ -31,7 +38,7 @@ public final class ExecutableDirectory {
                 .filter(ExecutableDirectory::isUsable)
                 .findFirst()
                 .orElseThrow(() -> new IOException(
-                        "each of %s is read-only or mounted noexec; set TMPDIR to a directory that is neither"
+                        "all temporary directories (%s) are read-only or mounted noexec; set TMPDIR to a writable directory that allows execution"
                                 .formatted(String.join(", ", candidates))));
     }
 

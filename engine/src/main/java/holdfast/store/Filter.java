@@ -3,42 +3,46 @@ package holdfast.store;
 import java.util.Optional;
 
 /**
- * Which runs of the history are wanted.
+ * Selects runs from the history.
  *
- * @param series only of this series
- * @param command only of this verb
- * @param before only what was stored before the run with this id
- * @param limit at most so many, the newest
+ * @param series only runs of this series
+ * @param command only runs of this command
+ * @param before only runs stored before the run with this id
+ * @param limit the maximum number of runs; the newest are returned
  */
 public record Filter(Optional<String> series, Optional<String> command, Optional<String> before, int limit) {
 
-    /** Every run. */
+    /** Selects all runs. */
     public static final Filter ALL =
             new Filter(Optional.empty(), Optional.empty(), Optional.empty(), Integer.MAX_VALUE);
 
-    /** @throws IllegalArgumentException when the limit is below 1 */
+    /**
+     * Validates the filter.
+     *
+     * @throws IllegalArgumentException if the limit is less than 1
+     */
     public Filter {
         if (limit < 1) {
-            throw new IllegalArgumentException("a limit below 1 asks for nothing");
+            throw new IllegalArgumentException("the limit must be at least 1");
         }
     }
 
-    /** The same for one series. */
+    /** Returns a copy limited to one series. */
     public Filter ofSeries(String wanted) {
         return new Filter(Optional.of(wanted), command, before, limit);
     }
 
-    /** The same for one verb. */
+    /** Returns a copy limited to one command. */
     public Filter ofCommand(String wanted) {
         return new Filter(series, Optional.of(wanted), before, limit);
     }
 
-    /** The same for what was stored before a run. */
+    /** Returns a copy limited to runs stored before this run. */
     public Filter before(String run) {
         return new Filter(series, command, Optional.of(run), limit);
     }
 
-    /** The same for the newest only. */
+    /** Returns a copy limited to the newest runs. */
     public Filter newest(int count) {
         return new Filter(series, command, before, count);
     }

@@ -3,18 +3,18 @@ package holdfast.store;
 import java.time.Instant;
 
 /**
- * Which runs a pruning keeps, besides those that it keeps always: every approved run, and the newest of each series
- * and verb, since that is what the next one is compared with.
+ * Which runs pruning retains. It always retains approved runs and the newest run of each series and command, which the
+ * next run is compared with.
  */
 public sealed interface Keep {
 
-    /** In words, as the pruning records it. */
+    /** Returns the description that is stored in the pruning entry. */
     String words();
 
     /**
-     * What began at this time or later.
+     * Retains runs that started at or after a given time.
      *
-     * @param since the first moment that is kept
+     * @param since the earliest start time to retain
      */
     record Since(Instant since) implements Keep {
         @Override
@@ -24,15 +24,19 @@ public sealed interface Keep {
     }
 
     /**
-     * The newest of each series and verb.
+     * Retains the newest runs of each series and command.
      *
-     * @param count how many, at least 1
+     * @param count the number of runs, at least 1
      */
     record Last(int count) implements Keep {
-        /** @throws IllegalArgumentException when the count is below 1 */
+        /**
+         * Validates the count.
+         *
+         * @throws IllegalArgumentException if it is less than 1
+         */
         public Last {
             if (count < 1) {
-                throw new IllegalArgumentException("at least one run is kept");
+                throw new IllegalArgumentException("at least one run must be retained");
             }
         }
 

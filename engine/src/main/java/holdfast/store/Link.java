@@ -9,21 +9,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One entry of the chain.
+ * One entry in the hash chain.
  *
- * @param seq its place, from 1 without gaps but for what a pruning removed
- * @param kind what happened
- * @param run the run that it is about; empty for a pruning
- * @param series of that run
- * @param command of that run; empty for others
- * @param at when, in milliseconds since 1970
- * @param body the head of a report, or what else is to be told, as JSON
- * @param roster a run's subjects in their order, each with its duration; empty for others
- * @param contents the digest of all that the run found; empty for others
- * @param findings how many findings that is
+ * @param seq the position, starting at 1, with gaps only where entries were pruned
+ * @param kind the type of entry
+ * @param run the run that the entry refers to; empty for a pruning entry
+ * @param series the series of that run
+ * @param command the command of that run; empty for other entries
+ * @param at the time, in epoch milliseconds
+ * @param body the report header or other payload, as JSON
+ * @param roster a run's subjects in order, each with its duration; empty for other entries
+ * @param contents the digest of all the run's results; empty for other entries
+ * @param findings the number of findings
  * @param journal the digest of the run's journal; may be empty
- * @param previous the digest of the entry before it
- * @param digest of all of this but the roster, which {@code contents} covers
+ * @param previous the digest of the previous entry
+ * @param digest the digest of all these fields except the roster, which {@code contents} covers
  */
 record Link(
         long seq,
@@ -40,19 +40,19 @@ record Link(
         String previous,
         String digest) {
 
-    /** What the first entry has as {@code previous}. */
+    /** The value of {@code previous} in the first entry. */
     static final String NOTHING_BEFORE = "0".repeat(64);
 
     private static final String COLUMNS =
             "seq, kind, run, series, command, at, body, roster, contents, findings, journal, previous, digest";
 
-    /** What an entry is about. */
+    /** The type of an entry. */
     enum Kind {
         RUN("run"),
         OPERATION("operation"),
         APPROVAL("approval"),
         PRUNING("pruning"),
-        /** Nothing that this program writes: a changed line, or one of a newer holdfast. */
+        /** An unrecognized type: the row was modified or written by a newer holdfast. */
         OTHER("");
 
         private final String label;
@@ -61,7 +61,7 @@ record Link(
             this.label = label;
         }
 
-        /** As the column has it. */
+        /** Returns the value stored in the column. */
         String label() {
             return label;
         }
@@ -76,13 +76,13 @@ record Link(
         }
     }
 
-    /** The same with its own digest. */
+    /** Returns a copy with its digest filled in. */
     Link sealed() {
         return new Link(
                 seq, kind, run, series, command, at, body, roster, contents, findings, journal, previous, computed());
     }
 
-    /** What its digest has to be. */
+    /** Computes the expected digest. */
     String computed() {
         MessageDigest digest = Digest.sha256();
         for (String part : List.of(
@@ -122,13 +122,13 @@ record Link(
                 digest);
     }
 
-    /** The last entry; empty in an empty store. */
+    /** Returns the last entry; empty if there are none. */
     static Optional<Link> last(Connection connection) throws SQLException, StoreException {
         return select(connection, "ORDER BY seq DESC LIMIT 1", List.of()).stream()
                 .findFirst();
     }
 
-    /** The entries that {@code rest} of a query selects. */
+    /** Returns the entries selected by the query clauses in {@code rest}. */
     static List<Link> select(Connection connection, String rest, List<?> parameters)
             throws SQLException, StoreException {
         List<Link> links = new ArrayList<>();
@@ -136,12 +136,11 @@ record Link(
         return links;
     }
 
-    /** Takes one entry. */
     interface Taker {
         void take(Link link) throws SQLException, StoreException;
     }
 
-    /** Hands over the entries that {@code rest} of a query selects. */
+    /** Passes the entries selected by the query clauses in {@code rest} to the consumer. */
     static void each(Connection connection, String rest, List<?> parameters, Taker taker)
             throws SQLException, StoreException {
         Sql.query(connection, "SELECT " + COLUMNS + " FROM entry " + rest, parameters, row -> taker.take(read(row)));

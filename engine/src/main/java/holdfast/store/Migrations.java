@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Brings a store's tables to the version that this program knows: numbered files of SQL, each applied once, in order, in
- * one transaction. Why not a library: docs/adr/0004.
+ * Migrates the schema to the current version by applying numbered SQL files once each, in order, in one transaction.
+ * See docs/adr/0004 for why no library is used.
  */
 final class Migrations {
 
-    /** The files, in order; never changed once they were released. */
+    /** The migration files, in order. A released file must never change. */
     private static final List<String> FILES =
             List.of("1-history.sql", "2-uses.sql", "3-answers.sql", "4-parts.sql", "5-visits.sql");
 
@@ -28,10 +28,12 @@ final class Migrations {
     private Migrations() {}
 
     /**
-     * @throws StoreException when the store is of a newer holdfast, or of one whose files were others
+     * Applies the missing migrations.
+     *
+     * @throws StoreException if the database is from a newer holdfast or from a build with different migrations
      */
     static void apply(Database database, Connection connection) throws SQLException, StoreException {
-        // Without the lock: nearly every start finds nothing to do.
+        // Check without the lock first, because there is usually nothing to do.
         boolean exists = database.hasTable(connection, TABLE);
         if (exists && missing(database, connection).isEmpty()) {
             return;
@@ -39,7 +41,7 @@ final class Migrations {
         try {
             write(database, connection);
         } catch (SQLException e) {
-            // A history to look at only has all that its own version knew.
+            // A read-only history is still usable with its older schema.
             if (!exists || !database.isReadOnly(e)) {
                 throw e;
             }
@@ -53,7 +55,7 @@ final class Migrations {
             if (!database.hasTable(connection, TABLE)) {
                 if (database.hasTable(connection, "entry")) {
                     throw new StoreException(
-                            "%s holds tables of something else: use a database of its own for the history",
+                            "%s contains tables from another application: use a dedicated database for the history",
                             database.where());
                 }
                 Database.run(
@@ -96,15 +98,13 @@ final class Migrations {
                 missing.add(step);
             } else if (!digest.equals(step.digest)) {
                 throw new StoreException(
-                        "%s was made by another build of holdfast: its version %d of the tables is not ours; "
-                                + "use that build, or name another store",
+                        "%s was created by a different build of holdfast: its schema version %d is incompatible; use that build, or choose another database with --store",
                         database.where(), step.version);
             }
         }
         if (!applied.isEmpty()) {
             throw new StoreException(
-                    "%s was written by a newer holdfast: its tables have version %d, this program knows %d; "
-                            + "update holdfast on this machine",
+                    "%s was written by a newer holdfast (schema version %d, supported up to %d); upgrade holdfast on this machine",
                     database.where(),
                     applied.keySet().stream().max(Integer::compare).orElseThrow(),
                     FILES.size());
@@ -126,7 +126,7 @@ final class Migrations {
     private static String read(String file) {
         try (InputStream input = Migrations.class.getResourceAsStream("/holdfast/store/" + file)) {
             if (input == null) {
-                throw new IllegalStateException("the program was built without " + file);
+                throw new IllegalStateException("missing migration resource " + file);
             }
             return new String(input.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

@@ -9,7 +9,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The bodies of entries that are no runs. */
+/** Reads and writes the bodies of approval and pruning entries. */
 final class Note {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
@@ -34,11 +34,11 @@ final class Note {
     }
 
     /**
-     * An entry that a pruning removed.
+     * A pruned entry.
      *
-     * @param seq its place
-     * @param digest which the entry after it has as its previous one
-     * @param run the run's id
+     * @param seq its position
+     * @param digest its digest, which the next entry refers to
+     * @param run the run id
      */
     record Removed(long seq, String digest, String run) {}
 
@@ -66,7 +66,7 @@ final class Note {
         } catch (JacksonException e) {
             throw new StoreException(
                     e,
-                    "the entry %d of the history is damaged; 'holdfast history verify' tells what else is",
+                    "history entry %d is corrupt; to check the rest of the history, run 'holdfast history verify'",
                     link.seq());
         }
     }

@@ -22,8 +22,9 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * A run in one piece, in which nodes that say the same share it: the head, then each node and cluster with its findings,
- * of which each stands where it comes first and is a number from then on. Several that one object reads share theirs, too.
+ * Serializes a run to one blob with deduplicated findings: the header, then each node and cluster with its findings. A
+ * finding is written in full once and referenced by number afterward. Runs that are read by the same instance also
+ * share their findings.
  */
 final class PackedRun {
 
@@ -31,7 +32,7 @@ final class PackedRun {
     private static final int CLUSTER = 2;
     private static final int END = 0;
 
-    /** One text of a report; nothing that is longer was written by us. */
+    /** The maximum size of one report part. holdfast never writes a larger one. */
     private static final int LONGEST = 32 << 20;
 
     private final Map<Digest, Finding> findings = new HashMap<>();
@@ -80,7 +81,11 @@ final class PackedRun {
         out.write(bytes);
     }
 
-    /** @throws StoreException when it is damaged */
+    /**
+     * Deserializes a run.
+     *
+     * @throws StoreException if the data is corrupt
+     */
     Run unpack(byte[] packed) throws StoreException {
         try (DataInputStream in = new DataInputStream(new InflaterInputStream(new ByteArrayInputStream(packed)))) {
             String head = text(in);
@@ -98,7 +103,8 @@ final class PackedRun {
             }
             return JsonParts.run(head, nodes, clusters);
         } catch (IOException | JsonReader.NoReport | IndexOutOfBoundsException e) {
-            throw new StoreException(e, "what a shard stored is damaged: %s", String.valueOf(e.getMessage()));
+            throw new StoreException(
+                    e, "the stored results of a shard are corrupt: %s", String.valueOf(e.getMessage()));
         }
     }
 
@@ -124,7 +130,7 @@ final class PackedRun {
     private static String text(DataInputStream in) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > LONGEST) {
-            throw new IOException("a text of %d bytes".formatted(length));
+            throw new IOException("invalid record length: %d bytes".formatted(length));
         }
         return new String(in.readNBytes(length), StandardCharsets.UTF_8);
     }

@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What the shards of runs found that are not whole yet, as rows. */
+/** Stores the shard results of runs that are not complete yet. */
 final class Parts {
 
-    /** What the first shard of a round says holds for all. */
+    /** The shard number under which the host assignment is stored. The first shard of a round decides it for all. */
     private static final int DIVISION = 0;
 
-    /** Of a run that never became whole nothing is kept for longer. */
+    /** How long the parts of an incomplete run are retained. */
     private static final Duration KEPT = Duration.ofDays(30);
 
     private static final String OF_ROUND = "series = ? AND round = ? AND shards = ?";
@@ -35,7 +35,7 @@ final class Parts {
 
     static void divide(Connection connection, Round round, byte[] body, Instant now) throws SQLException {
         if (round.name().isEmpty()) {
-            // What is left of an earlier night is in no run any more.
+            // Leftovers from an earlier unnamed round can no longer become part of a run.
             Sql.update(
                     connection,
                     "DELETE FROM part WHERE series = ? AND round = '' AND at <= ?",
@@ -45,9 +45,9 @@ final class Parts {
         put(connection, round, DIVISION, body, now);
     }
 
-    /** In the place of what the same shard found before. */
+    /** Stores a shard's data, replacing any earlier data of the same shard. */
     static void put(Connection connection, Round round, int shard, byte[] body, Instant now) throws SQLException {
-        // Of this series only: a controller whose clock is wrong takes nothing from others.
+        // Expire only this series, so that a controller with a wrong clock cannot delete the data of others.
         Sql.update(
                 connection,
                 "DELETE FROM part WHERE series = ? AND at < ?",
@@ -65,7 +65,7 @@ final class Parts {
                 body);
     }
 
-    /** The shards that are there. */
+    /** Returns the numbers of the stored shards. */
     static SortedSet<Integer> present(Connection connection, Round round, Instant now)
             throws SQLException, StoreException {
         SortedSet<Integer> present = new TreeSet<>();
@@ -87,7 +87,9 @@ final class Parts {
         return bodies;
     }
 
-    /** The division of a round with a name stays, so that a shard that runs again takes the same hosts. */
+    /**
+     * Removes a round's parts. A named round keeps its host assignment, so that a repeated shard gets the same hosts.
+     */
     static void remove(Connection connection, Round round) throws SQLException {
         Sql.update(
                 connection,
@@ -98,7 +100,7 @@ final class Parts {
                 DIVISION);
     }
 
-    /** What the round before this one of the series left, where it never became a run. */
+    /** Returns the previous round of the series if it was never completed. */
     static Optional<Unfinished> before(Connection connection, Round round, Instant now)
             throws SQLException, StoreException {
         Unfinished[] last = new Unfinished[1];
@@ -124,7 +126,7 @@ final class Parts {
         return present.isEmpty() ? Optional.empty() : Optional.of(new Unfinished(before, last[0].began(), present));
     }
 
-    /** @return how many there were */
+    /** Removes one shard's data and returns the number of deleted rows. */
     static int remove(Connection connection, Round round, int shard) throws SQLException {
         return Sql.update(
                 connection,

@@ -6,22 +6,22 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * A text told by another one that is much like it: a raw DEFLATE stream (RFC 1951) with the other one as its preset
- * dictionary. A finding that differs from its base in a measurement takes some twenty bytes. Not for several threads.
+ * Delta-encodes a text against a similar one, as a raw DEFLATE stream (RFC 1951) with the base text as the preset
+ * dictionary. A finding that differs from its base in one measurement takes about 20 bytes. Not thread-safe.
  */
 final class Patch implements AutoCloseable {
 
-    /** The largest text in bytes; nothing that a report holds comes near. */
+    /** The maximum text size in bytes, far above anything in a report. */
     static final int LIMIT = 32 << 20;
 
-    /** What DEFLATE can look back to. */
+    /** The DEFLATE window size. */
     private static final int WINDOW = 32 << 10;
 
     private final Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION, true);
     private final Inflater inflater = new Inflater(true);
     private byte[] buffer = new byte[4096];
 
-    /** What makes {@code text} from {@code base}. */
+    /** Returns the patch that turns {@code base} into {@code text}. */
     byte[] make(byte[] base, byte[] text) {
         deflater.reset();
         dictionary(base);
@@ -43,9 +43,9 @@ final class Patch implements AutoCloseable {
     }
 
     /**
-     * The text that was made from {@code base}.
+     * Applies a patch to {@code base}.
      *
-     * @throws DataFormatException when the patch is damaged, or makes more than {@link #LIMIT}
+     * @throws DataFormatException if the patch is corrupt or the result exceeds {@link #LIMIT}
      */
     byte[] apply(byte[] base, byte[] patch) throws DataFormatException {
         inflater.reset();
@@ -56,13 +56,13 @@ final class Patch implements AutoCloseable {
         while (!inflater.finished()) {
             if (length == buffer.length) {
                 if (length > LIMIT) {
-                    throw new DataFormatException("it makes more than 32 MiB");
+                    throw new DataFormatException("the patched record exceeds 32 MiB");
                 }
                 buffer = Arrays.copyOf(buffer, 2 * length);
             }
             int got = inflater.inflate(buffer, length, buffer.length - length);
             if (got == 0 && (inflater.needsInput() || inflater.needsDictionary())) {
-                throw new DataFormatException("it is cut short");
+                throw new DataFormatException("the patch is truncated");
             }
             length += got;
         }

@@ -8,15 +8,15 @@ import java.sql.SQLException;
 import java.util.Properties;
 import java.util.ServiceLoader;
 
-/** A history that a team shares, in a database of a PostgreSQL server. */
+/** A shared history in a PostgreSQL database. */
 record PostgresqlDatabase(String url) implements Database {
 
-    /** Of our own choosing; every holdfast that writes to a database waits for the same lock. */
+    /** An arbitrary advisory lock key, shared by all holdfast processes that write to the database. */
     private static final long LOCK = 0x686f6c6466617374L;
 
     @Override
     public String where() {
-        return "the history " + url;
+        return "the history database " + url;
     }
 
     @Override
@@ -24,7 +24,7 @@ record PostgresqlDatabase(String url) implements Database {
         Properties settings = new Properties();
         settings.setProperty("connectTimeout", "10");
         settings.setProperty("loginTimeout", "20");
-        // Longer than any statement may take: only a dead connection is silent for so long.
+        // Longer than the statement timeout, so it only triggers on a dead connection.
         settings.setProperty("socketTimeout", "360");
         settings.setProperty("tcpKeepAlive", "true");
         settings.setProperty("ApplicationName", "holdfast");
@@ -32,12 +32,12 @@ record PostgresqlDatabase(String url) implements Database {
         try {
             Connection connection = driver().connect(url, settings);
             if (connection == null) {
-                throw new StoreException("%s is not the address of a PostgreSQL database", where());
+                throw new StoreException("%s does not have a valid PostgreSQL URL", where());
             }
             try {
                 Database.run(connection, "SET lock_timeout = " + LOCK_WAIT);
                 Database.run(connection, "SET statement_timeout = 300000");
-                // A machine that dies while it writes would keep all others waiting for its lock.
+                // Otherwise a machine that dies while writing would hold the lock and block all others.
                 Database.run(connection, "SET idle_in_transaction_session_timeout = 180000");
                 Database.run(connection, "SET tcp_keepalives_idle = 60");
                 Database.run(connection, "SET tcp_keepalives_interval = 15");
@@ -53,12 +53,15 @@ record PostgresqlDatabase(String url) implements Database {
         }
     }
 
-    /** Not by the DriverManager, which would also load SQLite; not by name, since that needs annotations to compile. */
+    /**
+     * Loads the driver. DriverManager would also load SQLite, and a direct reference would require the driver's
+     * annotations at compile time.
+     */
     private static Driver driver() {
         return ServiceLoader.load(Driver.class, PostgresqlDatabase.class.getClassLoader()).stream()
                 .filter(found -> found.type().getName().equals("org.postgresql.Driver"))
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("the program was built without its PostgreSQL driver"))
+                .orElseThrow(() -> new IllegalStateException("the PostgreSQL driver is missing from this build"))
                 .get();
     }
 
@@ -101,7 +104,7 @@ record PostgresqlDatabase(String url) implements Database {
     @Override
     public boolean hasTable(Connection connection, String name) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(
-                // Not to_regclass, which may answer from what the session knew before it waited for the lock.
+                // to_regclass may return a result that the session cached before it waited for the lock.
                 "SELECT count(*) > 0 FROM pg_tables WHERE schemaname = ANY (current_schemas(false)) AND tablename = ?")) {
             query.setString(1, name);
             try (ResultSet rows = query.executeQuery()) {
@@ -121,7 +124,7 @@ record PostgresqlDatabase(String url) implements Database {
                 WHERE s.subject""".formatted(run);
     }
 
-    /** The server's autovacuum does that. */
+    /** Does nothing, because the server's autovacuum reclaims the space. */
     @Override
     public void shrink(Connection connection) {}
 
@@ -131,25 +134,24 @@ record PostgresqlDatabase(String url) implements Database {
         // https://www.postgresql.org/docs/current/errcodes-appendix.html
         String advice;
         if (state.equals("55P03")) {
-            advice = "another holdfast has been writing to it for a minute; try again when that has ended";
+            advice = "another holdfast process has held the write lock for a minute; try again when it has finished";
         } else if (state.startsWith("28") || state.equals("08004")) {
             advice =
-                    "the server refuses the login: name the user in the address (?user=NAME), and put the password into "
-                            + "~/.pgpass or the file that PGPASSFILE names, as host:port:database:user:password";
+                    "the server rejected the login: set the user in the URL (?user=NAME) and add the password to ~/.pgpass or $PGPASSFILE as host:port:database:user:password";
         } else if (state.equals("3D000")) {
-            advice = "make the database first: createdb, as docs/history.md says";
+            advice = "create the database first with createdb (see docs/history.md)";
         } else if (state.equals("42501")) {
-            advice = "the user may not do that: make it the owner of the database, as docs/history.md says";
+            advice = "the user lacks the required privileges: make it the owner of the database (see docs/history.md)";
         } else if (Sql.reason(problem).contains("SSL root certificate")) {
             advice =
-                    "name the CA that signed the server's certificate in the address (&sslrootcert=FILE), as docs/history.md says";
+                    "specify the CA of the server's certificate in the URL with &sslrootcert=FILE (see docs/history.md)";
         } else if (state.startsWith("08")) {
-            advice = "check the host and port in the address, and whether the server is up";
+            advice = "check the host and port in the URL, and that the server is running";
         } else if (state.startsWith("53")) {
-            advice = "the server has run out of something: ask whoever looks after it";
+            advice = "the server has insufficient resources: contact the database administrator";
         } else {
-            advice = "try again, or ask whoever looks after the server";
+            advice = "try again, or contact the database administrator";
         }
-        return new StoreException(problem, "%s cannot be %s: %s; %s", where(), doing, Sql.reason(problem), advice);
+        return new StoreException(problem, "%s could not be %s: %s; %s", where(), doing, Sql.reason(problem), advice);
     }
 }

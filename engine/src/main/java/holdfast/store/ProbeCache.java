@@ -43,10 +43,10 @@ public final class ProbeCache {
     }
 
     /**
-     * Stores results in place of the earlier ones of the same probes.
+     * Stores results, replacing earlier results of the same probes.
      *
      * @param results by machine and probe name
-     * @param isLast whether this is the last batch of a scan: then expired results are deleted
+     * @param isLast whether this is the last batch of a scan, after which expired results are deleted
      */
     public void write(Map<String, Map<String, KeptAnswer>> results, boolean isLast, Instant now) throws StoreException {
         transactions.writing("written", () -> {

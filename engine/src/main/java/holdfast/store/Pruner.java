@@ -29,9 +29,9 @@ public final class Pruner {
     }
 
     /**
-     * The runs that a pruning would remove, oldest first.
+     * Returns the runs that pruning would remove, oldest first.
      *
-     * @throws StoreException when they cannot be read
+     * @throws StoreException if the history cannot be read
      */
     public List<StoredRun> prunable(Keep keep) throws StoreException {
         return transactions.reading("read", () -> {
@@ -44,12 +44,12 @@ public final class Pruner {
     }
 
     /**
-     * Removes runs, and what no other run needs. What was removed, by whom, and the digests of it become part of the
-     * chain.
+     * Removes runs and any data that no other run needs. The removed runs, their digests and the user are recorded in
+     * the chain.
      *
-     * @param who asked for it
+     * @param who the user who requested it
      * @return the ids of the removed runs, oldest first
-     * @throws StoreException when it cannot be done; then nothing is removed
+     * @throws StoreException if pruning fails, in which case nothing is removed
      */
     public List<String> prune(Keep keep, String who, Instant at) throws StoreException {
         List<String> removed = new ArrayList<>();
@@ -78,7 +78,7 @@ public final class Pruner {
             try {
                 transactions.database.shrink(connection);
             } catch (SQLException e) {
-                throw transactions.database.explained(e, "made smaller, although old runs were removed");
+                throw transactions.database.explained(e, "compacted after the old runs were removed");
             }
         }
         return List.copyOf(removed);

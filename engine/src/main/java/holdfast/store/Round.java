@@ -3,18 +3,18 @@ package holdfast.store;
 import java.time.Duration;
 
 /**
- * Shards that make one run together.
+ * The shards that together form one run.
  *
- * @param series of the run
- * @param name what only they share; empty for those of the same hours
- * @param shards how many there are
+ * @param series the series of the run
+ * @param name a name unique to these shards; empty to group shards by time
+ * @param shards the number of shards
  */
 public record Round(String series, String name, int shards) {
 
-    /** Longer than the shards of a nightly run wait for each other, and much less than a day. */
+    /** How long an unnamed round stays open: longer than the shards of a nightly run take, but much less than a day. */
     private static final Duration NIGHT = Duration.ofHours(6);
 
-    /** Where somebody said which belong together, there is time to run a failed one again. */
+    /** How long a named round stays open, which leaves time to repeat a failed shard. */
     private static final Duration NAMED = Duration.ofDays(30);
 
     Duration open() {

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.zip.DataFormatException;
 import org.jspecify.annotations.Nullable;
 
-/** Puts a stored run together again, within one transaction. */
+/** Reassembles a stored run within one transaction. */
 final class RunReader implements AutoCloseable {
 
     private static final int SUBJECTS = 50;
@@ -38,10 +38,14 @@ final class RunReader implements AutoCloseable {
 
     private record Held(int content, byte @Nullable [] patch) {}
 
-    /** @param durationMillis how long the visit took */
+    /**
+     * One subject in a run's roster.
+     *
+     * @param durationMillis the time spent on the node
+     */
     record Seat(int subject, long durationMillis) {}
 
-    /** The subjects of a roster. */
+    /** Parses a roster. */
     static List<Seat> seats(String roster) throws StoreException {
         List<Seat> seats = new ArrayList<>();
         try {
@@ -55,12 +59,16 @@ final class RunReader implements AutoCloseable {
                                         Long.parseLong(seat.substring(colon + 1))));
             }
         } catch (NumberFormatException e) {
-            throw new StoreException(e, "its list of nodes cannot be read");
+            throw new StoreException(e, "the list of nodes is invalid");
         }
         return seats;
     }
 
-    /** @throws StoreException with what is wrong with it, to be completed by the run's id */
+    /**
+     * Reads the run.
+     *
+     * @throws StoreException if it is corrupt; the caller adds the run id to the message
+     */
     Run read(Database database) throws SQLException, StoreException {
         List<Seat> seats = seats(link.roster());
         Map<Integer, String> kinds = new HashMap<>();
@@ -89,7 +97,7 @@ final class RunReader implements AutoCloseable {
         } catch (JsonReader.NoReport e) {
             throw new StoreException(e, "%s", e.why());
         } catch (DataFormatException e) {
-            throw new StoreException(e, "what is kept of a finding is damaged: %s", String.valueOf(e.getMessage()));
+            throw new StoreException(e, "a stored finding is corrupt: %s", String.valueOf(e.getMessage()));
         }
     }
 
@@ -121,7 +129,7 @@ final class RunReader implements AutoCloseable {
             if (finding == null) {
                 finding = JsonReader.finding(text(one));
                 if (one.patch == null) {
-                    // Most nodes say the same; they share it in memory as they do on the disk.
+                    // Most nodes have identical findings, so share them in memory as on disk.
                     whole.put(one.content, finding);
                 }
             }
@@ -133,7 +141,7 @@ final class RunReader implements AutoCloseable {
     private Held held(Seat seat, String item) throws StoreException {
         Held one = held.getOrDefault(seat.subject, Map.of()).get(item);
         if (one == null) {
-            throw new StoreException("what is kept of a node or finding is missing");
+            throw new StoreException("a stored node or finding is missing");
         }
         return one;
     }

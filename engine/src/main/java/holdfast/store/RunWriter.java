@@ -20,16 +20,22 @@ import java.util.function.Supplier;
 import java.util.zip.DataFormatException;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what a run found that is not there already, within a transaction that alone may write. */
+/** Writes the results of a run that are not already stored. Requires an exclusive write transaction. */
 final class RunWriter implements AutoCloseable {
 
-    /** How many texts are looked up and written at once; bounds the memory that a first run takes. */
+    /** The number of records looked up and written per batch. This limits the memory used by a first run. */
     private static final int BATCH = 4000;
 
-    /** Of how many nodes and clusters it is looked up at once what they said before: a large fleet's is not in memory whole. */
+    /**
+     * The number of nodes and clusters whose previous results are loaded at once, so that a large fleet is never fully
+     * in memory.
+     */
     private static final int SUBJECTS = 200;
 
-    /** What so many say is kept whole, once: as many patches take more room, and each is applied again by every later run. */
+    /**
+     * A record that occurs this often is stored once in full. That many patches would take more space, and every later
+     * run would apply each again.
+     */
     private static final int SHARED = 16;
 
     private final Connection connection;
@@ -44,9 +50,9 @@ final class RunWriter implements AutoCloseable {
     private final Map<Digest, Integer> known = new HashMap<>();
     private final Map<Digest, Integer> likenesses = new HashMap<>();
     private final List<Pending> pending = new ArrayList<>();
-    /** A text that many slots wait for is made once. */
+    /** A record that many slots need is serialized only once. */
     private final Map<Digest, Pending> firstPending = new HashMap<>();
-    /** Nodes that say the same often share it. */
+    /** Nodes with identical findings often share the same object. */
     private final IdentityHashMap<Finding, Digest> digests = new IdentityHashMap<>();
 
     private int lastSubject;
@@ -61,16 +67,20 @@ final class RunWriter implements AutoCloseable {
         this.bodies = new Bodies(connection);
     }
 
-    /** @param item a check, or {@link Principal#ITSELF} */
+    /**
+     * Identifies a slot.
+     *
+     * @param item a check id, or {@link Scope#ITSELF}
+     */
     private record Place(int subject, String item) {}
 
-    /** What a slot holds: a content, or what a patch makes from it. */
+    /** The value of a slot: a content record, with an optional patch. */
     private record Held(int slot, int content, Digest digest, byte @Nullable [] patch) {}
 
-    /** A text that its slot did not hold yet. */
+    /** A new value for a slot. */
     private record Pending(int slot, Digest digest, Digest likeness, byte[] text) {}
 
-    /** What a run's entry says of its findings. */
+    /** The summary of a run's findings that goes into its chain entry. */
     record Written(String roster, String contents, long findings) {}
 
     Written write(Run run) throws SQLException, StoreException {
@@ -194,12 +204,12 @@ final class RunWriter implements AutoCloseable {
         try {
             return patch.apply(bodies.of(now.content), Objects.requireNonNull(now.patch));
         } catch (DataFormatException e) {
-            // Somebody damaged it; what is true now is written, and a verification finds the damage.
+            // The stored value is corrupt. The current value is written, and verification will report the damage.
             return new byte[0];
         }
     }
 
-    /** Writes what is pending: whole where nothing like it is there, else by what is different. */
+    /** Writes the pending records: as a patch if a similar record exists, otherwise in full. */
     private void flush() throws SQLException, StoreException {
         if (pending.isEmpty()) {
             return;
@@ -229,7 +239,7 @@ final class RunWriter implements AutoCloseable {
                     Integer base = likenesses.get(one.likeness);
                     if (base != null && often.getOrDefault(one.digest, 0) < SHARED) {
                         byte[] made = patch.make(bodies.of(base), one.text);
-                        // A text that is hardly like its base is better kept whole, where others can share it.
+                        // A record that differs greatly from its base is stored in full, so that others can share it.
                         if (made.length < one.text.length / 2) {
                             difference = made;
                             id = base;

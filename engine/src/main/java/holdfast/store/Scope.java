@@ -17,21 +17,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which node or cluster of a series something is told of.
+ * Identifies a node or cluster within a series.
  *
  * @param kind {@link #NODE} or {@link #CLUSTER}
- * @param name in the inventory, or as corosync has it
- * @param identity a cluster's id: two clusters may bear the same name; empty for nodes
+ * @param name the inventory name or the corosync cluster name
+ * @param identity the cluster id, since two clusters can have the same name; empty for nodes
  */
 record Scope(String kind, String name, String identity) {
 
     static final String NODE = "node";
     static final String CLUSTER = "cluster";
 
-    /** The item that tells of the subject itself. */
+    /** The item that holds the subject's own record. */
     static final String ITSELF = "";
 
-    /** Feeds it to the digest of a run. */
+    /** Adds the subject to the digest of a run. */
     void feed(MessageDigest digest, long durationMillis, Digest told) {
         Digest.feed(digest, kind);
         Digest.feed(digest, name);
@@ -41,27 +41,26 @@ record Scope(String kind, String name, String identity) {
     }
 
     /**
-     * What a run tells of a subject.
+     * The results of a run for one subject.
      *
-     * @param subject of which
-     * @param durationMillis how long the visit took; 0 for a cluster
-     * @param shell the JSON of the subject itself
-     * @param findings in their order
+     * @param subject the node or cluster
+     * @param durationMillis the time spent on the node; 0 for a cluster
+     * @param shell the JSON of the subject without its findings
+     * @param findings the findings, in order
      */
     record Told(Scope subject, long durationMillis, String shell, List<Finding> findings) {
 
-        /** The items of the findings, in their order. */
+        /** Returns the item names of the findings, in order. */
         List<String> items() {
             return Scope.items(findings.stream().map(Finding::check).toList());
         }
     }
 
-    /** Takes what a run tells of one subject. */
     interface Taker {
         void take(Told told) throws SQLException, StoreException;
     }
 
-    /** Every node, then every cluster. */
+    /** Passes every node, then every cluster, to the consumer. */
     static void each(Run run, Taker taker) throws SQLException, StoreException {
         Set<Scope> seen = new HashSet<>();
         for (NodeResult node : run.nodes()) {
@@ -80,7 +79,7 @@ record Scope(String kind, String name, String identity) {
         }
     }
 
-    /** Two clusters may bear the same name and have no id that could be read. */
+    /** Makes a subject unique. Two clusters can have the same name and no readable id. */
     private static Scope once(Scope subject, Set<Scope> seen) {
         Scope one = subject;
         for (int number = 2; !seen.add(one); number++) {
@@ -89,7 +88,7 @@ record Scope(String kind, String name, String identity) {
         return one;
     }
 
-    /** The items of checks: the ids, and a number behind one that comes again. */
+    /** Returns the item names for checks: their ids, with a number appended to duplicates. */
     static List<String> items(List<String> checks) {
         Map<String, Integer> seen = new HashMap<>();
         List<String> items = new ArrayList<>(checks.size());
@@ -101,15 +100,15 @@ record Scope(String kind, String name, String identity) {
     }
 
     /**
-     * The items of a stored subject.
+     * Returns the item names of a stored subject.
      *
-     * @throws JsonReader.NoReport when it is none
+     * @throws JsonReader.NoReport if the record is invalid
      */
     static List<String> items(byte[] shell) throws JsonReader.NoReport {
         return items(JsonParts.checks(new String(shell, StandardCharsets.UTF_8)));
     }
 
-    /** What texts share that differ in measurements only. */
+    /** Returns the key shared by records that differ only in their measurements. */
     static Digest likeness(String kind, String what) {
         return Digest.of((kind + "\n" + what).getBytes(StandardCharsets.UTF_8));
     }

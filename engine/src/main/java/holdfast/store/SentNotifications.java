@@ -13,7 +13,7 @@ import java.util.Objects;
 /** Stores what each notification channel has reported, and which process may notify it now. */
 public final class SentNotifications {
 
-    /** No condition has this name. */
+    /** The name of the lock row. No condition has this name. */
     private static final String CLAIM = "\t";
 
     private final Transactions transactions;
@@ -25,11 +25,11 @@ public final class SentNotifications {
     }
 
     /**
-     * Takes the right to tell somebody, so that two runs that end at once do not both tell the same.
+     * Locks a channel, so that two runs that finish at the same time do not send the same notification.
      *
-     * @param limit after which a claim that was not given back counts for nothing: its process was killed
-     * @return false where somebody else has it
-     * @throws StoreException when it cannot be written
+     * @param limit the age at which an unreleased lock is ignored, because its process was killed
+     * @return false if another process holds the lock
+     * @throws StoreException if the database cannot be written
      */
     public boolean claim(String series, String channel, Instant at, Duration limit) throws StoreException {
         return transactions.writing("written", () -> {
@@ -58,9 +58,9 @@ public final class SentNotifications {
     }
 
     /**
-     * Gives the right to tell somebody back.
+     * Releases the lock on a channel.
      *
-     * @throws StoreException when it cannot be written
+     * @throws StoreException if the database cannot be written
      */
     public void release(String series, String channel) throws StoreException {
         transactions.writing("written", () -> {
@@ -79,10 +79,10 @@ public final class SentNotifications {
     }
 
     /**
-     * What somebody was told last: each condition's state, by its name.
+     * Returns the last delivered state of each condition, by key.
      *
-     * @param channel who
-     * @throws StoreException when it cannot be read
+     * @param channel the channel id
+     * @throws StoreException if the database cannot be read
      */
     public Map<String, String> sent(String series, String channel) throws StoreException {
         return transactions.reading("read", () -> {
@@ -97,9 +97,9 @@ public final class SentNotifications {
     }
 
     /**
-     * Remembers what somebody was told, in place of what he was told before.
+     * Replaces the delivered state of a channel.
      *
-     * @throws StoreException when it cannot be written
+     * @throws StoreException if the database cannot be written
      */
     public void recordSent(String series, String channel, Map<String, String> told, Instant at) throws StoreException {
         Map<String, String> before = sent(series, channel);

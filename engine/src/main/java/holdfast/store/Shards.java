@@ -29,9 +29,9 @@ public final class Shards {
     }
 
     /**
-     * What the round before left of a run that it never became; empty from the second shard of a round on.
+     * Returns the previous round if it was never completed. Only the first shard of a round gets a result.
      *
-     * @throws StoreException when it cannot be read
+     * @throws StoreException if the database cannot be read
      */
     public Optional<Unfinished> unfinished(Round round, Instant now) throws StoreException {
         return transactions.reading(
@@ -42,16 +42,16 @@ public final class Shards {
     }
 
     /**
-     * Begins a shard: tells which host belongs to which, as the first of the round said it, since later ones may know
-     * other clusters.
+     * Starts a shard and returns the assignment of hosts to shards. The first shard of the round decides it, because
+     * later shards may know different clusters.
      *
-     * @param made says it where nobody has yet
-     * @throws StoreException when it cannot be read or written
+     * @param made computes the assignment if none is stored yet
+     * @throws StoreException if the database cannot be read or written
      */
     public String begin(Round round, int shard, Instant now, Function<KnownClusters, String> made)
             throws StoreException {
         if (round.name().isEmpty()) {
-            // What it found in an earlier night must not pass for tonight's.
+            // Results from an earlier round must not be mistaken for this round's.
             transactions.writing("written", () -> Parts.remove(connection, round, shard));
         }
         List<byte[]> before = transactions.reading("read", () -> Parts.division(connection, round, now));
@@ -72,10 +72,10 @@ public final class Shards {
     }
 
     /**
-     * Keeps what a shard found until all of its round are there, in the place of what it found before.
+     * Stores a shard's results until its round is complete, replacing its earlier results.
      *
-     * @return the shards that are missing
-     * @throws StoreException when it cannot be written
+     * @return the shards that are still missing
+     * @throws StoreException if the database cannot be written
      */
     public List<Integer> addPart(Round round, int shard, Run part, Instant now) throws StoreException {
         byte[] packed = PackedRun.pack(part);
@@ -94,17 +94,17 @@ public final class Shards {
     }
 
     /**
-     * A run that was added.
+     * A merged run that was added to the history.
      *
-     * @param trouble why nothing vouches for it outside of the store, where that is so
+     * @param trouble the error, if the chain head could not be recorded outside the database
      */
     public record Joined(Run run, Optional<StoreException> trouble) {}
 
     /**
-     * Adds the run that the shards of a round make together, once, when all are there.
+     * Merges the shards of a complete round and adds the run exactly once.
      *
-     * @return the run; empty where one is missing, or another shard has added it
-     * @throws StoreException when it cannot be written; then the parts are kept
+     * @return the run; empty if a shard is missing or another shard has already added it
+     * @throws StoreException if the database cannot be written, in which case the parts are retained
      */
     public Optional<Joined> join(Round round, Function<List<Run>, Run> merged, Instant now) throws StoreException {
         Run[] whole = new Run[1];
@@ -128,7 +128,7 @@ public final class Shards {
             witness.note(added.get().seq(), added.get().digest());
             return Optional.of(new Joined(whole[0], Optional.empty()));
         } catch (StoreException e) {
-            // The run is stored, and whoever waits for it has to hear of it.
+            // The run is stored, so the caller must still receive it.
             return Optional.of(new Joined(whole[0], Optional.of(e)));
         }
     }

@@ -9,20 +9,20 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 
-/** Statements with parameters. */
+/** Helpers for parameterized SQL statements. */
 final class Sql {
 
-    /** How many rows a server sends at once. */
+    /** The fetch size. */
     private static final int ROWS = 5000;
 
     private Sql() {}
 
-    /** Takes one row. */
+    /** Consumes one row. */
     interface Row {
         void take(ResultSet row) throws SQLException, StoreException;
     }
 
-    /** Hands every row to {@code each}. */
+    /** Passes every row to {@code each}. */
     static void query(Connection connection, String sql, List<?> parameters, Row each)
             throws SQLException, StoreException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
@@ -36,7 +36,9 @@ final class Sql {
         }
     }
 
-    /** As {@link #query}, with {@code IN} lists of at most 500: {@code sql} ends before the list. */
+    /**
+     * Like {@link #query}, with {@code IN} lists of at most 500 values. {@code sql} ends just before the {@code IN}.
+     */
     static void queryIn(Connection connection, String sql, Collection<?> values, Row each)
             throws SQLException, StoreException {
         List<Object> all = List.copyOf(values);
@@ -50,7 +52,7 @@ final class Sql {
         }
     }
 
-    /** @return how many rows it changed */
+    /** Executes a statement and returns the number of changed rows. */
     static int update(Connection connection, String sql, Object... parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             bind(statement, List.of(parameters));
@@ -58,7 +60,7 @@ final class Sql {
         }
     }
 
-    /** The number in the only column of the only row. */
+    /** Returns the single number that a query selects. */
     static long number(Connection connection, String sql, Object... parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             bind(statement, List.of(parameters));
@@ -80,7 +82,7 @@ final class Sql {
         }
     }
 
-    /** What the driver says, on one line. */
+    /** Returns the driver's error message on one line. */
     static String reason(SQLException problem) {
         return Clean.line(String.valueOf(problem.getMessage()).strip(), 300);
     }

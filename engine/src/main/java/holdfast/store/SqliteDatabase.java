@@ -20,7 +20,7 @@ import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.util.LibraryLoaderUtil;
 
-/** A history in a file of its owner's. */
+/** A history in a private SQLite file. */
 record SqliteDatabase(Path file) implements Database {
 
     private static final FileAttribute<Set<PosixFilePermission>> PRIVATE_DIRECTORY =
@@ -30,7 +30,7 @@ record SqliteDatabase(Path file) implements Database {
 
     @Override
     public String where() {
-        return "the history " + file;
+        return "the history database " + file;
     }
 
     @Override
@@ -39,11 +39,12 @@ record SqliteDatabase(Path file) implements Database {
             prepareFile();
             unpackBeside();
         } catch (IOException e) {
-            throw new StoreException(e, "%s cannot be used: %s; name another file with --store", where(), reason(e));
+            throw new StoreException(e, "%s cannot be used: %s; choose another file with --store", where(), reason(e));
         }
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(LOCK_WAIT);
-        // One file that a backup can copy, also on a network file system; a WAL needs memory shared by all its users.
+        // Use a single file that backups can copy and that works on network file systems. WAL mode requires shared
+        // memory.
         config.setJournalMode(SQLiteConfig.JournalMode.DELETE);
         config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
         config.setTempStore(SQLiteConfig.TempStore.MEMORY);
@@ -51,7 +52,7 @@ record SqliteDatabase(Path file) implements Database {
         try {
             Connection connection = config.createConnection("jdbc:sqlite:" + file);
             try {
-                // A file of somebody else's making must not run functions: https://www.sqlite.org/security.html
+                // An untrusted file must not be able to run functions: https://www.sqlite.org/security.html
                 Database.run(connection, "PRAGMA trusted_schema = OFF");
                 return connection;
             } catch (SQLException e) {
@@ -63,7 +64,7 @@ record SqliteDatabase(Path file) implements Database {
         } catch (UnsatisfiedLinkError | ExceptionInInitializerError e) {
             throw new StoreException(
                     e,
-                    "SQLite does not run on this machine (%s, %s): use a PostgreSQL database with --store",
+                    "SQLite is not supported on this machine (%s, %s): use a PostgreSQL database with --store",
                     System.getProperty("os.name"),
                     System.getProperty("os.arch"));
         }
@@ -72,46 +73,48 @@ record SqliteDatabase(Path file) implements Database {
     private void prepareFile() throws IOException, StoreException {
         Path directory = file.getParent();
         if (directory == null) {
-            throw new StoreException("%s is not the name of a file", file);
+            throw new StoreException("%s is not a valid file name", file);
         }
         if (!Files.exists(directory)) {
-            // Also its parents: the XDG specification wants them private.
+            // The XDG specification requires the parent directories to be private too.
             Files.createDirectories(directory, PRIVATE_DIRECTORY);
         }
         if (Files.isSymbolicLink(file)) {
             throw new StoreException(
-                    "%s is a symbolic link, and a history is not written through one; name the file itself", where());
+                    "%s is a symbolic link, which holdfast does not follow; specify the file itself", where());
         }
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             try {
                 Files.createFile(file, PRIVATE_FILE);
             } catch (FileAlreadyExistsException e) {
-                // Another process was faster; what it made is looked at below.
+                // Another process created the file first. It is checked below.
             }
         }
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new StoreException("%s is not a plain file; name another with --store", where());
+            throw new StoreException("%s is not a regular file; choose another file with --store", where());
         }
         mustBeOurs(directory);
     }
 
-    /** Who can write to the file or its directory can change what is approved, or have SQLite read what they like. */
+    /**
+     * Rejects a file or directory that other users can write to. They could change approvals or feed SQLite arbitrary
+     * data.
+     */
     private void mustBeOurs(Path directory) throws IOException, StoreException {
         Object owner = Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS);
         Path self = Path.of("/proc/self");
         if (Files.exists(self) && !owner.equals(Files.getAttribute(self, "unix:uid"))) {
             throw new StoreException(
-                    "%s belongs to %s, and a history is not kept in another user's file; name one of yours with --store, "
-                            + "or share a PostgreSQL database",
+                    "%s is owned by another user (%s); choose a file that you own with --store, or use PostgreSQL for a shared history",
                     where(), Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName());
         }
         if (others(Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS))) {
-            throw new StoreException("%s can be written by others; run: chmod go-w %s", where(), file);
+            throw new StoreException("%s is writable by other users; run: chmod go-w %s", where(), file);
         }
         boolean sticky = ((Integer) Files.getAttribute(directory, "unix:mode") & 01000) != 0;
         if (!sticky && others(Files.getPosixFilePermissions(directory))) {
             throw new StoreException(
-                    "the directory of %s can be written by others, who could exchange it; run: chmod go-w %s",
+                    "the directory of %s is writable by other users, who could replace the file; run: chmod go-w %s",
                     where(), directory);
         }
     }
@@ -124,24 +127,30 @@ record SqliteDatabase(Path file) implements Database {
     static void unpackLibrary(Path file) throws IOException {
         String resource = LibraryLoaderUtil.getNativeLibResourcePath() + "/" + LibraryLoaderUtil.getNativeLibName();
         try (InputStream library = SQLiteConfig.class.getResourceAsStream(resource)) {
-            // Where the driver has none for this machine, it says so when a history is opened.
+            // If there is no library for this platform, the driver reports that when the database is opened.
             if (library != null) {
                 Files.copy(library, file);
-                // Only then does Files.isExecutable show a noexec mount.
+                // Files.isExecutable detects a noexec mount only if the execute bit is set.
                 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
             }
         }
     }
 
-    /** More than the driver's native library takes, in bytes. */
+    /** An upper bound on the size of the driver's native library, in bytes. */
     private static final long LIBRARY = 8L << 20;
 
-    /** Where the driver unpacks its native library: not in a directory that everybody can write to, or without exec. */
+    /**
+     * Sets the directory where the driver extracts its native library. It must not be world-writable or mounted noexec.
+     */
     private void unpackBeside() throws IOException {
         unpackBeside(Optional.ofNullable(file.getParent()));
     }
 
-    /** @param preferred where there may be room, and nobody else can write */
+    /**
+     * Sets the extraction directory.
+     *
+     * @param preferred a private directory to use if it has enough space
+     */
     static void unpackBeside(Optional<Path> preferred) throws IOException {
         Path cached =
                 Path.of(System.getProperty("org.sqlite.lib.path", ""), System.getProperty("org.sqlite.lib.name", ""));
@@ -152,7 +161,7 @@ record SqliteDatabase(Path file) implements Database {
         boolean room = preferred.isPresent()
                 && ExecutableDirectory.isUsable(preferred.get())
                 && Files.getFileStore(preferred.get()).getUsableSpace() > LIBRARY;
-        // A full disk, or a history to look at only: a directory of our own elsewhere does as well.
+        // If the disk is full or the history is read-only, use a private temporary directory instead.
         Path directory = room
                 ? preferred.get()
                 : Files.createTempDirectory(ExecutableDirectory.temporary(), "holdfast-", PRIVATE_DIRECTORY);
@@ -230,18 +239,18 @@ record SqliteDatabase(Path file) implements Database {
         int code = problem.getErrorCode() & 0xff;
         String advice;
         if (code == SQLiteErrorCode.SQLITE_BUSY.code || code == SQLiteErrorCode.SQLITE_LOCKED.code) {
-            advice = "another holdfast has been writing to it for a minute; try again when that has ended";
+            advice = "another holdfast process has held the write lock for a minute; try again when it has finished";
         } else if (code == SQLiteErrorCode.SQLITE_FULL.code) {
             advice = "the disk is full: free some space, or remove old runs with 'holdfast history prune'";
         } else if (code == SQLiteErrorCode.SQLITE_NOTADB.code) {
-            advice = "the file is no SQLite database: name another with --store";
+            advice = "the file is not an SQLite database: choose another file with --store";
         } else if (code == SQLiteErrorCode.SQLITE_CORRUPT.code) {
-            advice = "the file is damaged: put it back from a backup, or move it away to begin anew";
+            advice = "the file is corrupt: restore it from a backup, or move it aside to start a new history";
         } else if (code == SQLiteErrorCode.SQLITE_READONLY.code || code == SQLiteErrorCode.SQLITE_CANTOPEN.code) {
-            advice = "make it and its directory writable for you, or name another with --store";
+            advice = "make the file and its directory writable, or choose another file with --store";
         } else {
-            advice = "try again, or name another with --store";
+            advice = "try again, or choose another file with --store";
         }
-        return new StoreException(problem, "%s cannot be %s: %s; %s", where(), doing, Sql.reason(problem), advice);
+        return new StoreException(problem, "%s could not be %s: %s; %s", where(), doing, Sql.reason(problem), advice);
     }
 }

@@ -12,10 +12,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.sqlite.SQLiteConnection;
 
-/** A database that somebody else's SQLite wrote, read from memory: what is in it never comes to lie on a disk. */
+/** An SQLite database from another machine, opened in memory so that its contents are never written to disk. */
 public final class SqliteImage implements AutoCloseable {
 
-    /** Where a file says that it is written with a log beside it, which an image has not (sqlite.org/fileformat, 1.3.2). */
+    /**
+     * The offset of the header bytes that indicate WAL mode, which an in-memory image cannot use
+     * (sqlite.org/fileformat, 1.3.2).
+     */
     private static final int WRITE_VERSION = 18;
 
     private final Connection connection;
@@ -25,7 +28,7 @@ public final class SqliteImage implements AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         private Unavailable(Exception cause) {
-            super("SQLite's library cannot be loaded: " + cause.getMessage(), cause);
+            super("cannot load the SQLite library: " + cause.getMessage(), cause);
         }
     }
 
@@ -34,9 +37,11 @@ public final class SqliteImage implements AutoCloseable {
     }
 
     /**
-     * @param file is changed where it says how it was written
-     * @throws StoreException when that is no database
-     * @throws Unavailable when SQLite itself cannot be loaded, which says nothing about the file
+     * Opens a database image.
+     *
+     * @param file the database; its journal mode bytes are modified in place
+     * @throws StoreException if the data is not a database
+     * @throws Unavailable if SQLite itself cannot be loaded, which implies nothing about the file
      */
     public static SqliteImage open(byte[] file) throws StoreException {
         Connection connection;
@@ -53,7 +58,7 @@ public final class SqliteImage implements AutoCloseable {
                     file[WRITE_VERSION + 1] = 1;
                 }
                 connection.unwrap(SQLiteConnection.class).deserialize("main", file);
-                // A file of somebody else's making must not run functions: https://www.sqlite.org/security.html
+                // An untrusted file must not be able to run functions: https://www.sqlite.org/security.html
                 Database.run(connection, "PRAGMA trusted_schema = OFF");
                 Database.run(connection, "PRAGMA cell_size_check = ON");
                 return new SqliteImage(connection);
@@ -62,18 +67,18 @@ public final class SqliteImage implements AutoCloseable {
                 throw e;
             }
         } catch (SQLException e) {
-            throw new StoreException(e, "it is no database of SQLite: %s", String.valueOf(e.getMessage()));
+            throw new StoreException(e, "not a valid SQLite database: %s", String.valueOf(e.getMessage()));
         }
     }
 
-    /** What SQLite finds wrong with it; empty when it is whole. */
+    /** Returns the errors found by SQLite's integrity check; empty if the database is intact. */
     public List<String> damage() throws StoreException {
         List<String> found = new ArrayList<>();
         each("PRAGMA integrity_check(10)", row -> found.add(String.valueOf(row.getFirst())));
         return found.equals(List.of("ok")) ? List.of() : found;
     }
 
-    /** Hands every row to {@code each}: numbers, texts and bytes. */
+    /** Passes every row to {@code each} as numbers, strings and byte arrays. */
     public void each(String sql, Consumer<List<Object>> each) throws StoreException {
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
@@ -87,7 +92,7 @@ public final class SqliteImage implements AutoCloseable {
                 each.accept(row);
             }
         } catch (SQLException e) {
-            throw new StoreException(e, "its tables cannot be read: %s", String.valueOf(e.getMessage()));
+            throw new StoreException(e, "cannot read the database tables: %s", String.valueOf(e.getMessage()));
         }
     }
 
@@ -96,7 +101,7 @@ public final class SqliteImage implements AutoCloseable {
         try {
             connection.close();
         } catch (SQLException e) {
-            throw new StoreException(e, "it cannot be closed: %s", String.valueOf(e.getMessage()));
+            throw new StoreException(e, "cannot close the database: %s", String.valueOf(e.getMessage()));
         }
     }
 }

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The history of all runs: what each one found, who approved what, what was pruned, chained by digests. A finding that
- * says what it said in the run before of its series takes no room. Several processes may write to one store at once;
- * one object is for one thread at a time.
+ * The history database: run results, approvals and pruning records in a hash chain. A finding that is unchanged since
+ * the previous run of its series takes no space. Several processes can write to one database concurrently, but an
+ * instance is not thread-safe.
  */
 public final class Store implements AutoCloseable {
 
@@ -36,10 +36,10 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Opens a store, made when it is not there, with its tables brought to this version.
+     * Opens the database, creating it and migrating its schema as needed.
      *
-     * @param state the directory of this controller's own state, which remembers what it wrote last
-     * @throws StoreException when it cannot be reached, is not ours alone, or is of a newer holdfast
+     * @param state the controller's state directory, which records the last entry written
+     * @throws StoreException if the database is unreachable, writable by other users or from a newer holdfast
      */
     public static Store open(StoreAddress address, Path state) throws StoreException {
         Database database = switch (address) {
@@ -53,7 +53,7 @@ public final class Store implements AutoCloseable {
             return store;
         } catch (SQLException e) {
             store.abandon(e);
-            throw database.explained(e, "brought to this version");
+            throw database.explained(e, "migrated to the current schema");
         } catch (StoreException | RuntimeException e) {
             store.abandon(e);
             throw e;
@@ -69,21 +69,24 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * The digest of what this controller wrote last to a store; empty when it wrote nothing. A store that is missing
-     * all the same was taken away.
+     * Returns the digest of the last entry that this controller wrote; empty if it wrote none. If there is a digest but
+     * no database, the database was deleted.
      *
-     * @throws StoreException when what tells that cannot be read
+     * @throws StoreException if the record cannot be read
      */
     public static Optional<String> witnessed(StoreAddress address, Path state) throws StoreException {
         return new ChainHead(address, state).digest();
     }
 
-    /** Keeps SQLite's native library in a file, which {@code org.sqlite.lib.path} and {@code …name} name to later starts. */
+    /**
+     * Extracts SQLite's native library to a file, which later starts find through {@code org.sqlite.lib.path} and
+     * {@code org.sqlite.lib.name}.
+     */
     public static void unpackLibrary(Path file) throws IOException {
         SqliteDatabase.unpackLibrary(file);
     }
 
-    /** Tells that a history was moved, together with the state that vouches for its end. */
+    /** Updates the chain head record after a history was moved together with the state directory. */
     public static void moved(Path from, Path to, Path state) throws StoreException {
         ChainHead.moved(new StoreAddress.File(from), new StoreAddress.File(to), state);
     }
@@ -113,17 +116,17 @@ public final class Store implements AutoCloseable {
     /**
      * Adds a finished run.
      *
-     * @param journal how far the run's journal goes, where it has one; taken after the journal was ended
-     * @throws StoreException when it cannot be written, or is there already; then nothing of it is there
+     * @param journal the end of the run's closed journal, if it has one
+     * @throws StoreException if the run cannot be written or already exists, in which case nothing is stored
      */
     public StoredRun add(Run run, Optional<JournalEnd> journal) throws StoreException {
         return add(run, Link.Kind.RUN, journal);
     }
 
     /**
-     * Adds a run that has no report, such as one of {@code token}: its nodes and clusters are not looked at.
+     * Adds a run that has no report, such as a {@code token} run. Its nodes and clusters are ignored.
      *
-     * @throws StoreException as {@link #add}
+     * @throws StoreException see {@link #add}
      */
     public StoredRun addWithoutReport(Run run, Optional<JournalEnd> journal) throws StoreException {
         return add(
@@ -144,23 +147,23 @@ public final class Store implements AutoCloseable {
         entries.checked(run.id());
         Link added = transactions.writing("written", () -> entries.insert(run, kind, journal));
         witness.note(added.seq(), added.digest());
-        // What was written says the same; to read it again takes longer than to write it.
+        // Build the result from memory, because reading the run back takes longer than writing it.
         return entries.stored(
                 added, run, kind == Link.Kind.RUN ? Optional.of(run.counts()) : Optional.empty(), Map.of());
     }
 
     /**
-     * A stored run with all that it found. Remedies are not stored; all else is as it was.
+     * Reads a run with all its results, except remedies, which are not stored.
      *
-     * @param id the run's id, or the beginning of it that no other stored run shares
-     * @throws StoreException when there is no such run, or it has no report, or is damaged
+     * @param id the run id or a unique prefix of it
+     * @throws StoreException if the run does not exist, has no report or is corrupt
      */
     public Run read(String id) throws StoreException {
         return transactions.reading("read", () -> {
             Link link = entries.resolved(id);
             if (link.kind() != Link.Kind.RUN) {
                 throw new StoreException(
-                        "the run %s of 'holdfast %s' has no report; 'holdfast history %s' tells what it did",
+                        "run %s ('holdfast %s') has no report; to see what it did, run 'holdfast history %s'",
                         link.run(), link.command(), link.run());
             }
             try (RunReader reader = new RunReader(connection, link)) {
@@ -168,7 +171,7 @@ public final class Store implements AutoCloseable {
             } catch (StoreException e) {
                 throw new StoreException(
                         e,
-                        "the run %s in %s cannot be believed: %s; 'holdfast history verify' tells what else is damaged",
+                        "run %s in %s is corrupt: %s; to check the rest of the history, run 'holdfast history verify'",
                         link.run(),
                         database.where(),
                         e.why());
@@ -177,19 +180,19 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * A stored run without its findings.
+     * Reads a run without its findings.
      *
      * @param id as for {@link #read}
-     * @throws StoreException when there is no such run
+     * @throws StoreException if the run does not exist
      */
     public StoredRun find(String id) throws StoreException {
         return transactions.reading("read", () -> entries.stored(entries.resolved(id), entries.approvals()));
     }
 
     /**
-     * The stored runs whose id begins so, the newest first, at most four.
+     * Returns up to four runs whose id has this prefix, newest first.
      *
-     * @throws StoreException when they cannot be read, or that is no beginning of an id
+     * @throws StoreException if the history cannot be read or the prefix is invalid
      */
     public List<StoredRun> beginning(String id) throws StoreException {
         return transactions.reading("read", () -> {
@@ -203,9 +206,9 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * The stored runs, oldest first.
+     * Returns the matching runs, oldest first.
      *
-     * @throws StoreException when they cannot be read, or the run that the filter names is not there
+     * @throws StoreException if the history cannot be read or the filter refers to a run that does not exist
      */
     public List<StoredRun> list(Filter filter) throws StoreException {
         return transactions.reading("read", () -> {
@@ -234,11 +237,11 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * The newest run with a report of a series.
+     * Returns the newest run of a series that has a report.
      *
-     * @param command only of this verb
-     * @param before only what was stored before the run with this id
-     * @throws StoreException as {@link #list}
+     * @param command only runs of this command
+     * @param before only runs stored before the run with this id
+     * @throws StoreException see {@link #list}
      */
     public Optional<StoredRun> latest(String series, Optional<String> command, Optional<String> before)
             throws StoreException {
@@ -262,11 +265,11 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * How a series went, oldest first.
+     * Returns the trend of a series, oldest first.
      *
-     * @param upTo the last run of it that is wanted; empty for the newest
-     * @param count at most so many runs, at least 1
-     * @throws StoreException as {@link #list}
+     * @param upTo the last run to include; empty for the newest
+     * @param count the maximum number of runs, at least 1
+     * @throws StoreException see {@link #list}
      */
     public List<TrendPoint> trend(String series, Optional<String> upTo, int count) throws StoreException {
         return transactions.reading("read", () -> {
@@ -288,19 +291,19 @@ public final class Store implements AutoCloseable {
     // ------------------------------------------------------------------ approvals
 
     /**
-     * Marks a run as what its series should look like. Approvals are only ever added.
+     * Approves a run as the baseline of its series. Approvals are append-only.
      *
      * @param run as for {@link #read}
-     * @param who approves it
-     * @param why in their words
-     * @throws StoreException when there is no such run, or it has no report
+     * @param who the approver
+     * @param why the reason given
+     * @throws StoreException if the run does not exist or has no report
      */
     public Approval approve(String run, String who, String why, Instant at) throws StoreException {
         Link added = transactions.writing("written", () -> {
             Link approved = entries.resolved(run);
             if (approved.kind() != Link.Kind.RUN) {
                 throw new StoreException(
-                        "the run %s of 'holdfast %s' has no report, and nothing that could be approved",
+                        "run %s ('holdfast %s') has no report and cannot be approved",
                         approved.run(), approved.command());
             }
             return entries.append(Link.Kind.APPROVAL, approved.run(), approved.series(), at, Note.approval(who, why));
@@ -310,9 +313,9 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * The last approval of a series.
+     * Returns the latest approval of a series.
      *
-     * @throws StoreException when it cannot be read
+     * @throws StoreException if the history cannot be read
      */
     public Optional<Approval> approved(String series) throws StoreException {
         return transactions.reading("read", () -> {
@@ -323,21 +326,25 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Recomputes the whole chain from what is stored.
+     * Recomputes the entire hash chain from the stored data.
      *
-     * @param claims what else has to fit
-     * @throws StoreException when the store cannot be read
+     * @param claims external evidence that must also match
+     * @throws StoreException if the history cannot be read
      */
     public Verification verify(Claims claims) throws StoreException {
-        Optional<String> witnessed = witness.digest();
+        Optional<String> headDigest = witness.digest();
         return transactions.reading("verified", () -> {
             try (Verifier verifier = new Verifier(connection)) {
-                return verifier.verify(claims, witnessed, witness.isExclusive());
+                return verifier.verify(claims, headDigest, witness.isExclusive());
             }
         });
     }
 
-    /** @throws StoreException when it cannot be closed */
+    /**
+     * Closes the connection.
+     *
+     * @throws StoreException if that fails
+     */
     @Override
     public void close() throws StoreException {
         try {

@@ -10,19 +10,19 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Set;
 
-/** Where a history is kept. */
+/** The location of a history database. */
 public sealed interface StoreAddress {
 
-    /** As it was given, for messages; holds no secret. */
+    /** Returns the location for messages. It contains no secrets. */
     String text();
 
-    /** Whether there may be something to read: false only for a file that does not exist. */
+    /** Whether the database may exist. This is false only for a missing file. */
     boolean exists();
 
     /**
      * An SQLite file.
      *
-     * @param path absolute
+     * @param path the absolute path
      */
     record File(Path path) implements StoreAddress {
         @Override
@@ -37,9 +37,9 @@ public sealed interface StoreAddress {
     }
 
     /**
-     * A database of a PostgreSQL server.
+     * A PostgreSQL database.
      *
-     * @param url as pgjdbc reads it, without a password
+     * @param url the pgjdbc URL, without a password
      */
     record Server(String url) implements StoreAddress {
         @Override
@@ -53,16 +53,16 @@ public sealed interface StoreAddress {
         }
     }
 
-    /** What begins a PostgreSQL address. */
+    /** The prefix of a PostgreSQL URL. */
     String POSTGRESQL = "jdbc:postgresql:";
 
-    /** Parameters of pgjdbc that are secrets: https://jdbc.postgresql.org/documentation/use/. */
+    /** The pgjdbc parameters that are secrets: https://jdbc.postgresql.org/documentation/use/. */
     Set<String> SECRETS = Set.of("password", "sslpassword");
 
     /**
-     * Reads an address: a path, or a {@code jdbc:postgresql://} URL.
+     * Parses a path or a {@code jdbc:postgresql://} URL.
      *
-     * @throws StoreException when it is neither, or holds a password
+     * @throws StoreException if the text is neither, or contains a password
      */
     static StoreAddress of(String text) throws StoreException {
         if (text.startsWith(POSTGRESQL)) {
@@ -70,19 +70,18 @@ public sealed interface StoreAddress {
         }
         if (text.toLowerCase(Locale.ROOT).startsWith("jdbc:") || text.contains("://")) {
             throw new StoreException(
-                    "the store '%s' is neither a file nor a PostgreSQL database, which looks like "
-                            + "jdbc:postgresql://db.example.com/holdfast",
+                    "the history location '%s' is neither a file nor a PostgreSQL URL such as jdbc:postgresql://db.example.com/holdfast",
                     Clean.line(text, 60).replaceAll("//[^/@]*@", "//…@"));
         }
         try {
             Path path = Path.of(text).toAbsolutePath().normalize();
-            // The driver takes what follows a question mark for settings.
+            // The driver would treat anything after a question mark as settings.
             if (text.isBlank() || path.toString().indexOf('?') >= 0 || path.getFileName() == null) {
-                throw new StoreException("the store '%s' is not the name of a file", Clean.line(text, 200));
+                throw new StoreException("the history location '%s' is not a valid file name", Clean.line(text, 200));
             }
             return new File(path);
         } catch (InvalidPathException e) {
-            throw new StoreException(e, "the store '%s' is not the name of a file", Clean.line(text, 200));
+            throw new StoreException(e, "the history location '%s' is not a valid file name", Clean.line(text, 200));
         }
     }
 
@@ -97,9 +96,7 @@ public sealed interface StoreAddress {
         }
         if (secret) {
             throw new StoreException(
-                    "the store's address holds a password or a user before an @, and everybody on this machine can read a "
-                            + "command line; put the password into ~/.pgpass (or the file that PGPASSFILE names) as "
-                            + "host:port:database:user:password, and the user into the address as ?user=NAME");
+                    "the history database URL contains a password or USER@, and other users on this machine can read command lines; add the password to ~/.pgpass (or $PGPASSFILE) as host:port:database:user:password, and set the user in the URL with ?user=NAME");
         }
         return url;
     }

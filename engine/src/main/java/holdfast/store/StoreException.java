@@ -2,7 +2,9 @@ package holdfast.store;
 
 import com.google.errorprone.annotations.FormatMethod;
 
-/** A store cannot be opened, read or written; the message says which, why, and what to do. */
+/**
+ * Thrown if a history database cannot be opened, read or written. The message says what failed, why, and what to do.
+ */
 public final class StoreException extends Exception {
 
     private static final long serialVersionUID = 1L;
@@ -17,7 +19,7 @@ public final class StoreException extends Exception {
         super(message.formatted(args), cause);
     }
 
-    /** The message, never null. */
+    /** Returns the message, never null. */
     public String why() {
         return String.valueOf(getMessage());
     }

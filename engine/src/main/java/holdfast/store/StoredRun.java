@@ -5,21 +5,21 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A run of the history, without its findings.
+ * A run in the history, without its findings.
  *
- * @param sequence its place in the chain, from 1
- * @param id the run's id
- * @param command the verb
- * @param startedAt when it began
- * @param finishedAt when it ended
- * @param operator who ran it
+ * @param sequence the position in the chain, starting at 1
+ * @param id the run id
+ * @param command the command name
+ * @param startedAt the start time
+ * @param finishedAt the end time
+ * @param operator the user who ran it
  * @param controller the machine that it ran on
- * @param series what runs of the same kind share; empty where it has none
- * @param limit the host pattern; empty for all
- * @param counts how many findings came out how; empty for a run without a report, such as one of {@code token}
- * @param digest SHA-256 of all that is stored of it, and of what was stored before it
- * @param journal the digest of its journal's last line, where it has one
- * @param approval the last approval of this very run
+ * @param series the series; empty if there is none
+ * @param limit the host pattern; empty for all hosts
+ * @param counts the finding counts; empty for a run without a report, such as a {@code token} run
+ * @param digest the SHA-256 that covers this run and all earlier entries
+ * @param journal the digest of the last line of its journal, if any
+ * @param approval the latest approval of this run
  */
 public record StoredRun(
         long sequence,

@@ -17,7 +17,10 @@ final class Transactions {
         this.connection = connection;
     }
 
-    /** A store that could not be brought up to date lacks tables; a scan asks for each of its nodes. */
+    /**
+     * Whether a table exists; a database that could not be migrated lacks some. Cached, because a scan checks this for
+     * every node.
+     */
     boolean has(String table) throws SQLException {
         if (!tables.contains(table) && database.hasTable(connection, table)) {
             tables.add(table);
@@ -61,12 +64,12 @@ final class Transactions {
         }
     }
 
-    /** What went wrong before is what is told. */
+    /** Rolls back and ignores errors, so that the original error is reported. */
     private void undo() {
         try {
             database.end(connection, false);
         } catch (SQLException e) {
-            // A connection that is gone takes its transaction with it.
+            // A lost connection rolls back its transaction.
         }
     }
 }

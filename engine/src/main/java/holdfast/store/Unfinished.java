@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A round of shards that never became a run.
+ * A round of shards that was never completed.
  *
- * @param began when its first shard did
- * @param present the shards that are stored
+ * @param began the start time of its first shard
+ * @param present the stored shards
  */
 public record Unfinished(Round round, Instant began, List<Integer> present) {
 

@@ -16,14 +16,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** What is remembered of who uses a cluster's API, as rows. */
+/** Stores the API usage history of each cluster. */
 public final class Uses {
 
     private record Place(String name, String address) {}
 
     private static final String TABLE = "api_use";
 
-    /** Of a cluster that no scan has seen for so many days nothing is kept. */
+    /** The number of days after which the data of a cluster that is no longer scanned is deleted. */
     private static final int KEPT = 400;
 
     private static final Place TOLD = new Place("", "");
@@ -37,19 +37,19 @@ public final class Uses {
     }
 
     /**
-     * What earlier scans learned of who uses a cluster's API.
+     * Returns a cluster's API usage as recorded by earlier scans.
      *
-     * @throws StoreException when it cannot be read
+     * @throws StoreException if the database cannot be read
      */
     public Memory memory(String cluster) throws StoreException {
         return transactions.reading("read", () -> transactions.has(TABLE) ? read(cluster) : Memory.NONE);
     }
 
     /**
-     * Remembers what a scan saw besides what was known; of several scans at once nothing is lost.
+     * Merges a scan's observations into the stored data. Concurrent scans do not lose updates.
      *
-     * @param seen by cluster: makes what is known now from what was known before
-     * @throws StoreException when it cannot be written
+     * @param seen for each cluster, a function from the stored data to the updated data
+     * @throws StoreException if the database cannot be written
      */
     public void remember(Map<String, UnaryOperator<Memory>> seen, Instant now) throws StoreException {
         transactions.writing("written", () -> {
@@ -78,7 +78,7 @@ public final class Uses {
         return new Memory(told, found, used);
     }
 
-    /** Puts it in the place of what was remembered; what is the same is left alone. */
+    /** Replaces the stored data, leaving unchanged rows untouched. */
     private void write(String cluster, Memory memory) throws SQLException, StoreException {
         Map<Place, Days> wanted = new HashMap<>();
         memory.told().ifPresent(days -> wanted.put(TOLD, days));

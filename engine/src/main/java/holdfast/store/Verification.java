@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What became of recomputing the whole chain.
+ * The result of verifying the entire hash chain.
  *
- * @param runs how many runs are stored
- * @param findings how many findings their reports hold together
- * @param approvals how many approvals are stored
- * @param prunings how many prunings are stored
- * @param pruned how many runs these removed
- * @param journals how many journals of this controller are as the store remembers them
- * @param head the digest of the last entry; empty for an empty store
- * @param faults what is not as it was written; none when the history is intact
- * @param notes what is odd but no fault
+ * @param runs the number of stored runs
+ * @param findings the total number of findings in their reports
+ * @param approvals the number of approvals
+ * @param prunings the number of pruning entries
+ * @param pruned the number of pruned runs
+ * @param journals the number of this controller's journals that match the history
+ * @param head the digest of the last entry; empty for an empty history
+ * @param faults the integrity violations; empty if the history is intact
+ * @param notes anomalies that are not violations
  */
 public record Verification(
         int runs,
@@ -32,16 +32,16 @@ public record Verification(
         notes = List.copyOf(notes);
     }
 
-    /** Whether nothing was found. */
+    /** Whether no violations were found. */
     public boolean intact() {
         return faults.isEmpty();
     }
 
     /**
-     * Something that is not as it was written.
+     * An integrity violation.
      *
-     * @param where the run's id, or which other entry
-     * @param what is wrong, one sentence
+     * @param where the affected run or other entry
+     * @param what one sentence that describes the problem
      */
     public record Fault(String where, String what) {}
 }

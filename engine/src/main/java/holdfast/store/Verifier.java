@@ -57,7 +57,7 @@ final class Verifier implements AutoCloseable {
 
     private record JournalClaim(String digest, String operator, String controller) {}
 
-    /** What a slot holds after the rows that were applied so far. */
+    /** The value of a slot after the rows applied so far. */
     private static final class Slot {
         private final SubjectState subject;
         private final String item;
@@ -69,7 +69,7 @@ final class Verifier implements AutoCloseable {
         }
     }
 
-    /** A node or cluster after the rows that were applied so far. */
+    /** The state of a node or cluster after the rows applied so far. */
     private static final class SubjectState {
         private final Scope subject;
         private final String series;
@@ -84,7 +84,7 @@ final class Verifier implements AutoCloseable {
         }
     }
 
-    /** The runs of a series that are not as they were, without a sound one between them. */
+    /** A range of consecutive corrupt runs in a series. */
     private static final class Series {
         private final String first;
         private String last;
@@ -97,8 +97,10 @@ final class Verifier implements AutoCloseable {
     }
 
     /**
-     * @param witnessed the digest of what this controller wrote last
-     * @param exclusive whether nobody else writes to this store
+     * Verifies the history.
+     *
+     * @param witnessed the digest of the last entry that this controller wrote
+     * @param exclusive whether only this controller writes to the database
      */
     Verification verify(Claims claims, Optional<String> witnessed, boolean exclusive)
             throws SQLException, StoreException {
@@ -109,38 +111,37 @@ final class Verifier implements AutoCloseable {
         new ArrayList<>(broken.keySet()).forEach(this::report);
         if (strayRows > 0) {
             fault(
-                    "the history",
-                    "%d rows of findings belong to no run of their series: they were put in, or the run was taken out"
+                    "history database",
+                    "%d finding rows belong to no run of their series: either the rows were inserted or their run was deleted"
                             .formatted(strayRows));
         }
-        // A pruning of our own is noted itself, so what it removed vouches for nothing; another controller may prune
-        // too.
+        // This controller records its own pruning as the new head, so a pruned head is valid only if another controller
+        // can prune.
         boolean there = witnessed.isPresent() && (chain.witnessed || (!exclusive && digests.contains(witnessed.get())));
         if (witnessed.isEmpty() && chain.seq > 0) {
-            notes.add(
-                    "nothing on this machine vouches for the end of this history: whether something was cut off is not known");
+            notes.add("this machine has no record of the last history entry, so truncation cannot be detected");
         }
         if (there && !later.isEmpty()) {
-            String what = "%d %s came after what this controller wrote last: %s"
+            String what = "found %d %s newer than the last one written by this controller: %s"
                     .formatted(
                             later.size(),
                             Plural.of(later.size(), "entry", "entries"),
                             String.join(", ", later.subList(0, Math.min(5, later.size()))));
             if (exclusive) {
-                fault("the end", what + "; nobody else writes to this history");
+                fault("end of history", what + "; no other controller should write to this history");
             } else {
-                notes.add(what + "; is that known?");
+                notes.add(what + "; confirm that this is expected");
             }
         }
         if (witnessed.isPresent() && !there) {
             fault(
-                    "the end",
-                    "what this controller wrote last, with the digest %s, is not there: the end was cut off, or an older copy was put back"
+                    "end of history",
+                    "the last entry written by this controller (digest %s) is missing: the history was truncated or restored from an older backup"
                             .formatted(witnessed.get()));
         }
         if (claims.head().isPresent() && !digests.contains(claims.head().get())) {
             fault(
-                    "the end",
+                    "end of history",
                     "no entry has the digest %s"
                             .formatted(Clean.line(claims.head().get(), 80)));
         }
@@ -180,13 +181,16 @@ final class Verifier implements AutoCloseable {
             try {
                 for (Note.Removed one : Note.removed(link)) {
                     if (one.seq() >= link.seq()) {
-                        fault(where(link), "it removes entry %d, which came after it".formatted(one.seq()));
+                        fault(
+                                where(link),
+                                "the pruning record lists entry %d, which is newer than the record itself"
+                                        .formatted(one.seq()));
                     } else {
                         removed.put(one.seq(), one);
                     }
                 }
             } catch (StoreException e) {
-                // Its digest does not fit either, which is told below.
+                // The entry's digest does not match either, which is reported below.
             }
         });
         removed.values().forEach(one -> digests.add(one.digest()));
@@ -204,7 +208,7 @@ final class Verifier implements AutoCloseable {
     private void entry(Chain chain, Link link) {
         String where = where(link);
         long missing = 0;
-        // A hostile number must not keep us here for ever.
+        // Bound the loop, because a forged sequence number could be huge.
         for (long seq = chain.seq + 1; seq < link.seq() && missing < 1_000_000; seq++) {
             Note.Removed one = removed.get(seq);
             if (one == null) {
@@ -214,17 +218,19 @@ final class Verifier implements AutoCloseable {
             }
         }
         if (missing > 0) {
-            fault(where, "before it %s missing".formatted(missing == 1 ? "an entry is" : missing + " entries are"));
+            fault(
+                    where,
+                    "%s missing before this entry".formatted(missing == 1 ? "1 entry is" : missing + " entries are"));
         } else if (!link.previous().equals(chain.digest)) {
-            fault(where, "it does not follow the entry before it: one is missing, was changed or has moved");
+            fault(where, "the hash chain is broken here: an earlier entry was removed, modified or moved");
         }
         if (removed.containsKey(link.seq())) {
-            fault(where, "a pruning removed it, and it is here again");
+            fault(where, "the entry was pruned but is present again");
         }
         if (link.kind() == Link.Kind.OTHER) {
-            fault(where, "it is of no kind that this holdfast knows");
+            fault(where, "the entry type is not supported by this version of holdfast");
         } else if (!link.computed().equals(link.digest())) {
-            fault(where, "it was changed after it was written: its digest does not fit");
+            fault(where, "the entry was modified after it was written: its digest does not match");
         }
         chain.seq = link.seq();
         chain.digest = link.digest();
@@ -251,8 +257,8 @@ final class Verifier implements AutoCloseable {
         String run = Clean.line(link.run(), 80);
         return switch (link.kind()) {
             case RUN, OPERATION -> "run " + run;
-            case APPROVAL -> "the approval of run %s (entry %d)".formatted(run, link.seq());
-            case PRUNING -> "the pruning (entry %d)".formatted(link.seq());
+            case APPROVAL -> "approval of run %s (entry %d)".formatted(run, link.seq());
+            case PRUNING -> "pruning record (entry %d)".formatted(link.seq());
             case OTHER -> "entry %d".formatted(link.seq());
         };
     }
@@ -262,7 +268,7 @@ final class Verifier implements AutoCloseable {
             Run.Context context = JsonParts.run(link.body()).context();
             journals.put(link.run(), new JournalClaim(link.journal(), context.operator(), context.controller()));
         } catch (JsonReader.NoReport e) {
-            fault(where(link), "its head cannot be read: " + e.why());
+            fault(where(link), "the report header cannot be read: " + e.why());
         }
     }
 
@@ -274,8 +280,8 @@ final class Verifier implements AutoCloseable {
             contents.put(row.getInt(1), digest);
             if (!Arrays.equals(digest.bytes(), row.getBytes(2))) {
                 fault(
-                        "the text %d".formatted(row.getInt(1)),
-                        "it was changed after it was written; the runs that hold it follow");
+                        "content record %d".formatted(row.getInt(1)),
+                        "the record was modified after it was written; the affected runs are listed below");
             }
         });
     }
@@ -363,10 +369,10 @@ final class Verifier implements AutoCloseable {
         if (series != null) {
             fault(
                     "run " + Clean.line(series.first, 80),
-                    "what is stored of its findings is not what it found"
+                    "the stored findings do not match the run's digest"
                             + (series.count == 1
                                     ? ""
-                                    : ", nor of the %d runs of its series after it up to %s, which share that"
+                                    : "; later runs of the same series are also affected (%d, up to %s)"
                                             .formatted(series.count - 1, Clean.line(series.last, 80))));
         }
     }
@@ -429,7 +435,7 @@ final class Verifier implements AutoCloseable {
         try {
             here = claim.runs().ids();
         } catch (JournalException e) {
-            fault("the journals", e.why());
+            fault("journals", e.why());
             return 0;
         }
         for (Map.Entry<String, JournalClaim> one : journals.entrySet()) {
@@ -439,9 +445,9 @@ final class Verifier implements AutoCloseable {
                     || !expected.controller.equals(claim.controller())) {
                 continue;
             }
-            String where = "the journal of run " + Clean.line(one.getKey(), 80);
+            String where = "journal of run " + Clean.line(one.getKey(), 80);
             if (!here.contains(one.getKey())) {
-                fault(where, "it is missing in %s".formatted(claim.runs().directory()));
+                fault(where, "not found in %s".formatted(claim.runs().directory()));
                 continue;
             }
             try {
@@ -451,7 +457,7 @@ final class Verifier implements AutoCloseable {
                 } else {
                     fault(
                             where,
-                            "it ends otherwise than when the run was stored: it was cut short, replaced or added to");
+                            "the journal has changed since the run was stored: it was truncated, replaced or appended to");
                 }
             } catch (JournalException e) {
                 fault(where, e.why());
@@ -468,11 +474,11 @@ final class Verifier implements AutoCloseable {
                     claim.runs().end(id);
                 }
             } catch (JournalException e) {
-                fault("the journal of run " + id, e.why());
+                fault("journal of run " + id, e.why());
             }
         }
         if (!unknown.isEmpty()) {
-            notes.add("%s of this controller %s not in the store: older than it, or cut off before the end"
+            notes.add("%s on this controller %s not in the history (older than the history, or from an interrupted run)"
                     .formatted(Plural.count(unknown.size(), "journal"), Plural.of(unknown.size(), "is", "are")));
         }
         return intact;

@@ -1,4 +1,4 @@
-/** The history: every run, in SQLite or PostgreSQL, chained by digests; the only user of JDBC. */
+/** The history of all runs as a hash chain in SQLite or PostgreSQL. This is the only package that uses JDBC. */
 @NullMarked
 package holdfast.store;
 
