@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=schema/policy.schema.json
-# A policy for `--policy`: every key is optional, docs/policy.md explains each one.
+# An example policy for `--policy`. Every key is optional; see docs/policy.md.
 profile: enhanced
 
 sshd:
   root_login: no
-  root_login_from_peers: prohibit-password   # Proxmox VE needs root between the members of a cluster
+  root_login_from_peers: prohibit-password   # Proxmox VE requires root login between cluster members
   password_authentication: no
   break_glass: [ops]
 
@@ -19,9 +19,9 @@ certificates:
   require_trusted: false
 
 access:
-  administrators: ["@admins", alice@pve]      # who may hold administrative rights on /, beside root@pam
+  administrators: ["@admins", alice@pve]      # may have administrative privileges on /, in addition to root@pam
   token_max_days: 90
-  without_second_factor: [root@pam]           # kept for emergencies, its password in a safe
+  without_second_factor: [root@pam]           # reserved for emergencies; the password is stored in a safe
   tenants:
     - name: web team
       members: ["@web", ci@pve!deploy]

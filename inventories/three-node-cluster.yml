@@ -1,4 +1,4 @@
-# A cluster of three behind a jump host. How to get there stands in ~/.ssh/config, as for ssh itself:
+# A three-node cluster behind a jump host. The connection settings are in ~/.ssh/config, as for ssh:
 #
 #   Host pve1
 #     HostName 198.51.100.11
@@ -10,8 +10,8 @@
 #     ProxyJump ops@jump.example.com
 #     IdentityFile ~/.ssh/id_ed25519
 #
-# When `ssh ops@pve1` works, so does `holdfast scan -i inventories/three-node-cluster.yml`. An ansible_host would
-# replace the name before ~/.ssh/config is looked up, so there is none here.
+# If `ssh ops@pve1` works, so does `holdfast scan -i inventories/three-node-cluster.yml`. ansible_host is omitted
+# because it would replace the name before ~/.ssh/config is searched.
 all:
   children:
     lab:
@@ -19,13 +19,13 @@ all:
         pve1:
         pve2:
         pve3:
-          # What differs on one node is laid over what the group says.
+          # Host settings override group settings.
           holdfast:
             certificates: { warn_days: 14 }
       vars:
         ansible_user: ops
         ansible_become: true
-        # What is right for these nodes, over the built-in profile and --policy FILE.
+        # The policy for these nodes. It overrides the built-in profile and --policy FILE.
         holdfast:
           sshd:
             break_glass: [ops]

@@ -1,7 +1,11 @@
-# For .github/workflows: eight jobs scan a fleet together; the run is in PostgreSQL when the last one ends, and the job "report"
-# has it as a page. There is no published image: the Containerfile makes one. Secrets of the repository: SSH_KEY, KNOWN_HOSTS,
-# PGPASS. Beside fleet.yml stands db-ca.crt, the certificate of the CA that signed the database server's. The runners have to
-# reach the nodes.
+# Copy this file to .github/workflows. Eight jobs scan a fleet in parallel. The run is stored in PostgreSQL when the
+# last job finishes, and the "report" job renders it as HTML.
+#
+# Requirements:
+# - An image built from the Containerfile (none is published).
+# - The repository secrets SSH_KEY, KNOWN_HOSTS and PGPASS.
+# - db-ca.crt, the CA certificate of the database server, next to fleet.yml.
+# - Runners that can reach the nodes.
 name: holdfast
 on:
   schedule:
@@ -43,7 +47,7 @@ jobs:
             --private-key "$RUNNER_TEMP/key" --shard "$SHARD" --round "$GITHUB_RUN_ID" \
             --report "json=shard-${SHARD%/*}.json" || code=$?
           rm "$RUNNER_TEMP/key" "$RUNNER_TEMP/pgpass"
-          # Findings are in the report, and no failure of this job.
+          # Findings go into the report and do not fail this job.
           [ "$code" != 1 ] || code=0
           exit "$code"
       - uses: actions/upload-artifact@v4

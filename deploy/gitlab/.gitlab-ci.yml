@@ -1,7 +1,11 @@
-# Eight jobs scan a fleet together; the run is in PostgreSQL when the last one ends, and the job "report" has it as a page.
-# There is no published image: the Containerfile makes one. Variables of the project, of the type File: SSH_KEY, KNOWN_HOSTS,
-# PGPASS. Beside fleet.yml stands db-ca.crt, the certificate of the CA that signed the database server's. The runners have to
-# reach the nodes.
+# Eight jobs scan a fleet in parallel. The run is stored in PostgreSQL when the last job finishes, and the "report" job
+# renders it as HTML.
+#
+# Requirements:
+# - An image built from the Containerfile (none is published).
+# - The CI/CD variables SSH_KEY, KNOWN_HOSTS and PGPASS, of type File.
+# - db-ca.crt, the CA certificate of the database server, next to fleet.yml.
+# - Runners that can reach the nodes.
 default:
   image:
     name: registry.example.com/holdfast:1
@@ -15,16 +19,16 @@ scan:
   parallel: 8
   script:
     - umask 077 && mkdir -p ~/.ssh && cp "$KNOWN_HOSTS" ~/.ssh/known_hosts && cp "$PGPASS" ~/.pgpass && cp "$SSH_KEY" ~/.ssh/key
-    # Both count from 1. --series: the next job may have its checkout elsewhere.
+    # CI_NODE_INDEX and shards both start at 1. --series is needed because the checkout path can vary between jobs.
     - >-
       holdfast scan -i fleet.yml --policy policy.yml --series fleet --private-key ~/.ssh/key
       --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --round "$CI_PIPELINE_ID" --report "json=shard-$CI_NODE_INDEX.json"
-  # Findings, and nodes that do not answer, are warnings.
+  # Treat findings and unreachable nodes as warnings.
   allow_failure:
     exit_codes: [1, 3]
   artifacts:
     when: always
-    # They tell what is wrong with each node.
+    # The reports reveal each node's weaknesses, so restrict access.
     access: developer
     expire_in: 1 day
     paths: [shard-*.json]

@@ -1,9 +1,9 @@
-# Eight pods scan a fleet together; the run is in PostgreSQL when the last one ends. There is no published image: the
-# Containerfile makes one. What the pods read is made with:
+# Eight pods scan a fleet in parallel. The run is stored in PostgreSQL when the last pod finishes.
+# Build the image from the Containerfile (none is published), then create the configuration and secrets:
 #   kubectl create configmap holdfast-fleet --from-file=fleet.yml --from-file=policy.yml --from-file=db-ca.crt
 #   kubectl create secret generic holdfast-keys --from-file=ssh-key=id_ed25519 --from-file=pgpass="$HOME/.pgpass"
 #   kubectl create secret generic holdfast-ssh --from-file=known_hosts="$HOME/.ssh/known_hosts"
-# db-ca.crt is the certificate of the CA that signed the database server's. Every night: put "spec" below jobTemplate of a CronJob.
+# db-ca.crt is the CA certificate of the database server. For a nightly scan, put "spec" under a CronJob's jobTemplate.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -14,8 +14,9 @@ spec:
   completionMode: Indexed
   completions: 8
   parallelism: 8
-  # A pod that was killed runs again, and so does one that has asked no node (2: the store is not reached, or a mistake). One
-  # that has asked them does not (3: some do not answer, or what it found could not be stored; its log tells which).
+  # A pod is retried if it was killed or exited before contacting any node (exit code 2: the database is unreachable, or
+  # a usage error). It is not retried after exit code 3 (some nodes are unreachable or the results could not be stored;
+  # see its log).
   backoffLimitPerIndex: 2
   maxFailedIndexes: 8
   podFailurePolicy:
@@ -47,12 +48,12 @@ spec:
           command: [/bin/sh, -c]
           args:
             - |
-              # JOB_COMPLETION_INDEX counts from 0, shards from 1.
+              # JOB_COMPLETION_INDEX starts at 0, but shards start at 1.
               holdfast scan -i /etc/holdfast/config/fleet.yml --policy /etc/holdfast/config/policy.yml \
                 --private-key /etc/holdfast/keys/ssh-key --quiet \
                 --shard "$((JOB_COMPLETION_INDEX + 1))/8" --round "$ROUND"
               code=$?
-              # Findings are in the history, and no failure of this job.
+              # Findings go into the history and do not fail this job.
               [ "$code" != 1 ] || code=0
               exit "$code"
           env:

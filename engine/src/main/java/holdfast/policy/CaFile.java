@@ -15,22 +15,22 @@ import java.util.Date;
 import java.util.List;
 
 /**
- * The roots that people's own browsers and programs trust, beside those of the nodes.
+ * The root CAs that users' browsers and API clients trust, in addition to those that the nodes trust.
  *
- * @param path as it stands in the policy; empty for none
+ * @param path the path as given in the policy; empty for none
  */
 public record CaFile(String path, List<X509Certificate> authorities) {
 
     public static final CaFile NONE = new CaFile("", List.of());
 
-    /** Debian's whole bundle has a fifth of a megabyte. */
+    /** Debian's entire CA bundle is about 200 KB. */
     private static final long LONGEST = 8 << 20;
 
     public CaFile {
         authorities = List.copyOf(authorities);
     }
 
-    /** The file has no roots in it, for this reason. */
+    /** Thrown if no CA certificates can be read from the file. */
     static final class Unusable extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -44,8 +44,10 @@ public record CaFile(String path, List<X509Certificate> authorities) {
     }
 
     /**
-     * @param path PEM or DER
-     * @param beside the file that names it: a relative path starts there
+     * Reads a CA file.
+     *
+     * @param path a PEM or DER file
+     * @param beside the file that refers to it, against which a relative path is resolved
      */
     static CaFile read(String path, String beside) throws Unusable {
         if (path.isEmpty()) {
@@ -54,7 +56,7 @@ public record CaFile(String path, List<X509Certificate> authorities) {
         try {
             Path file = Path.of(beside).resolveSibling(path);
             if (Files.size(file) > LONGEST) {
-                throw new Unusable(file + " is longer than 8 MiB: it holds something else than certificates");
+                throw new Unusable(file + " is larger than 8 MiB, which is too large for a CA file");
             }
             List<X509Certificate> found = CertificateFactory.getInstance("X.509")
                     .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(file)))
@@ -62,19 +64,19 @@ public record CaFile(String path, List<X509Certificate> authorities) {
                     .map(X509Certificate.class::cast)
                     .toList();
             if (found.isEmpty()) {
-                throw new Unusable(file + " holds no certificate");
+                throw new Unusable(file + " contains no certificate");
             }
             return new CaFile(path, found);
         } catch (NoSuchFileException | InvalidPathException e) {
-            throw new Unusable("there is no file " + path);
+            throw new Unusable("file not found: " + path);
         } catch (IOException e) {
             throw new Unusable(path + " cannot be read: " + e.getMessage());
         } catch (CertificateException e) {
-            throw new Unusable(path + " holds no certificate that can be read, or something else besides");
+            throw new Unusable(path + " contains an invalid certificate or other data");
         }
     }
 
-    /** Whether one of the roots has signed this certificate, or is it, and can be trusted at that time. */
+    /** Whether the certificate is, or was signed by, one of the root CAs that are valid at that time. */
     public boolean vouchesFor(X509Certificate certificate, Instant now) {
         return authorities.stream().anyMatch(authority -> {
             try {

@@ -1,6 +1,6 @@
 package holdfast.policy;
 
-/** What the firewall does with incoming packets that no rule names ({@code policy_in} of cluster.fw). */
+/** What the firewall does with incoming packets that match no rule ({@code policy_in} in cluster.fw). */
 public enum InputPolicy {
     ACCEPT,
     REJECT,

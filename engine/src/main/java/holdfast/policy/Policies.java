@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** A profile with the policy file merged over it: what the {@code holdfast:} maps of the inventory refine. */
+/** A profile with the policy files merged over it. The inventory's {@code holdfast:} maps refine it per host. */
 public final class Policies {
 
     private static final String DEFAULT_PROFILE = "baseline";
@@ -38,14 +38,14 @@ public final class Policies {
     private final Map<String, Setting> file;
     private final List<String> notices = new ArrayList<>();
 
-    /** By what the inventory says: thousands of hosts share a few. */
+    /** Caches policies by their inventory settings, since thousands of hosts share a few. */
     private final Map<Map<String, Setting>, Policy> made = new ConcurrentHashMap<>();
 
     private Policies(Map<String, Setting> file) {
         this.file = file;
     }
 
-    /** The baseline profile and nothing over it. */
+    /** Returns the baseline profile without overrides. */
     public static Policies builtIn() {
         return new Policies(Map.of());
     }
@@ -56,17 +56,18 @@ public final class Policies {
     }
 
     /**
-     * The policy of {@code --policy FILE}, given once or several times: a later file is merged over those before it, key
-     * by key. The mistakes of each are added to {@code problems}.
+     * Reads the files given with {@code --policy}. Later files override earlier ones key by key. Errors are added to
+     * {@code problems}.
      */
     public static Policies read(List<Path> files, Problems problems) {
         List<Value> layers = new ArrayList<>();
         List<String> notices = new ArrayList<>();
         for (Path file : files) {
             Optional<Value> layer = TextFile.read(file, problems).flatMap(text -> TextFile.parse(file, text, problems));
-            // An export that failed leaves such a file: nobody should take the profile alone for a policy of his own.
+            // A failed export leaves an empty file. Warn, so that the bare profile is not mistaken for a custom policy.
             layer.filter(Value::isNull)
-                    .ifPresent(nothing -> notices.add(Clean.line(file.toString()) + " is empty: it sets nothing"));
+                    .ifPresent(
+                            nothing -> notices.add(Clean.line(file.toString()) + " is empty and sets no policy keys"));
             layer.ifPresent(layers::add);
         }
         Policies read = of(layers, problems);
@@ -74,12 +75,12 @@ public final class Policies {
         return read;
     }
 
-    /** What the user should know of the files, though it is no mistake: safe to print. */
+    /** Returns warnings about the files, which are safe to print. */
     public List<String> notices() {
         return List.copyOf(notices);
     }
 
-    /** A policy that has been parsed already. */
+    /** Creates an instance from an already parsed policy. */
     public static Policies of(Value policy, Problems problems) {
         return of(List.of(policy), problems);
     }
@@ -94,17 +95,17 @@ public final class Policies {
         return read;
     }
 
-    /** The policy where the inventory says nothing. */
+    /** Returns the policy without inventory overrides. */
     public Policy base() {
         return merge(new Scalar(Where.in("built-in"), "", Kind.NULL), new Problems());
     }
 
-    /** Tells the mistakes of one {@code holdfast:} map, whether or not another one is merged over it. */
+    /** Reports the errors in one {@code holdfast:} map, even if another map overrides it. */
     public void check(Value holdfast, Problems problems) {
         PolicyReader.read(holdfast, "holdfast.", problems);
     }
 
-    /** The policy with the merged {@code holdfast:} maps over it; what is wrong in them is told and left out. */
+    /** Returns the policy with the merged {@code holdfast:} maps applied. Invalid settings are reported and ignored. */
     public Policy merge(Value holdfast, Problems problems) {
         Map<String, Setting> over = PolicyReader.read(holdfast, "holdfast.", problems);
         Map<String, Setting> merged = new LinkedHashMap<>(file);
@@ -118,8 +119,7 @@ public final class Policies {
                     merged.getOrDefault("certificates.warn_days", new Setting("", holdfast.where())));
             problems.add(
                     violation.where(),
-                    "certificates.fail_days (%d) must not be more than certificates.warn_days (%d)"
-                            .formatted(fail, warn));
+                    "certificates.fail_days (%d) must not exceed certificates.warn_days (%d)".formatted(fail, warn));
         }
         return policy;
     }
@@ -132,14 +132,14 @@ public final class Policies {
         return PolicyReader.policy(all);
     }
 
-    /** One line for each key of a policy, in the order of the reference: the same policies have the same lines. */
+    /** Returns one line per policy key, in reference order. Equal policies produce equal lines. */
     public static List<String> canonical(Policy policy) {
         return PolicyKeys.all().stream()
                 .map(key -> key.path() + ": " + quoted(key.get().apply(policy)))
                 .toList();
     }
 
-    /** SHA-256, in hex, of the canonical form of these policies by node: what a report keeps of them. */
+    /** Returns the hexadecimal SHA-256 of the canonical form of these per-node policies, as stored in reports. */
     public static String digest(Map<String, Policy> byNode) {
         MessageDigest digest = Digests.newSha256();
         IdentityHashMap<Policy, byte[]> texts = new IdentityHashMap<>();
@@ -169,7 +169,7 @@ public final class Policies {
     private static Map<String, Setting> profile(String name) {
         try (InputStream in = Policies.class.getResourceAsStream(name + ".yml")) {
             if (in == null) {
-                throw new IllegalStateException("profile " + name + " is not in this program");
+                throw new IllegalStateException("profile " + name + " is missing from the class path");
             }
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             Problems problems = new Problems();

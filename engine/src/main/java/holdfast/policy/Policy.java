@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What "right" means for one node: a profile with the policy file and the inventory's {@code holdfast:}
- * maps merged over it.
+ * The desired state of one node: a profile with the policy files and the inventory's {@code holdfast:} maps merged over
+ * it.
  */
 public record Policy(
         String profile,
@@ -30,7 +30,7 @@ public record Policy(
         waivers = List.copyOf(waivers);
     }
 
-    /** The same policy, under which this run may also remove tokens that an access list marks as in use. */
+    /** Returns a copy that also allows this run to remove tokens that an access list marks as in use. */
     public Policy revokingInUse() {
         return new Policy(
                 profile,
@@ -48,12 +48,14 @@ public record Policy(
     }
 
     /**
-     * @param rootLogin the most that root may do from anywhere but cluster peers
-     * @param rootLoginFromPeers what root must be able to do from the other members of its cluster
-     * @param passwordAuthentication whether passwords may be used at all
-     * @param maxAuthTries how many login attempts a connection may have
-     * @param breakGlass users that must be able to log in by key and become root
-     * @param authorizedKeys the fingerprints of keys that may open a door
+     * The SSH server settings.
+     *
+     * @param rootLogin the most permissive root login allowed from addresses other than cluster members
+     * @param rootLoginFromPeers the root login required from the other cluster members
+     * @param passwordAuthentication whether password authentication is allowed
+     * @param maxAuthTries the maximum number of login attempts per connection
+     * @param breakGlass users that must be able to log in with a key and become root
+     * @param authorizedKeys the fingerprints of the approved SSH keys
      */
     public record Sshd(
             RootLogin rootLogin,
@@ -69,9 +71,11 @@ public record Policy(
     }
 
     /**
-     * @param servers time servers that fixes write; empty leaves the node's own
-     * @param maxOffsetMs how far a node may be from its time source, in milliseconds
-     * @param maxSkewMs how far the members of a cluster may be apart, in milliseconds
+     * The time synchronization settings.
+     *
+     * @param servers the time servers that fixes configure; empty keeps the node's own
+     * @param maxOffsetMs the maximum offset from the time source, in milliseconds
+     * @param maxSkewMs the maximum clock difference between cluster members, in milliseconds
      */
     public record Time(List<String> servers, int maxOffsetMs, int maxSkewMs) {
         public Time {
@@ -80,6 +84,8 @@ public record Policy(
     }
 
     /**
+     * The API proxy settings.
+     *
      * @param port the API's TCP port
      * @param addresses the addresses it may listen on; empty means all addresses or the node's LISTEN_IP
      */
@@ -90,10 +96,12 @@ public record Policy(
     }
 
     /**
-     * @param enabled whether the firewall is to be on
-     * @param inputPolicy what happens to packets that no rule names: {@code DROP} also accepts {@code REJECT}
-     * @param adminNetworks the networks that administrators come from
-     * @param publicPorts ports that anybody may reach
+     * The firewall settings.
+     *
+     * @param enabled whether the firewall must be enabled
+     * @param inputPolicy the action for packets that match no rule; {@code DROP} also allows {@code REJECT}
+     * @param adminNetworks the networks that administrators connect from
+     * @param publicPorts the ports that may be open to any address
      */
     public record Firewall(
             boolean enabled, InputPolicy inputPolicy, List<Cidr> adminNetworks, List<Integer> publicPorts) {
@@ -104,11 +112,13 @@ public record Policy(
     }
 
     /**
-     * @param warnDays fewer days left than this is a finding of low severity
-     * @param failDays fewer days left than this is a finding of the check's own severity
-     * @param requireTrusted whether the certificate on 8006 must come from another CA than the cluster's own
-     * @param names names and addresses that people and programs call the API by
-     * @param caFile the roots that they trust, beside those that the nodes trust
+     * The certificate settings.
+     *
+     * @param warnDays fewer remaining days than this is a finding of low severity
+     * @param failDays fewer remaining days than this is a finding of the check's own severity
+     * @param requireTrusted whether the certificate on port 8006 must be issued by a CA other than the cluster's own
+     * @param names the names and addresses that clients use for the API
+     * @param caFile the root CAs that clients trust, in addition to those that the nodes trust
      */
     public record Certificates(int warnDays, int failDays, boolean requireTrusted, List<String> names, CaFile caFile) {
         public Certificates {
@@ -117,6 +127,8 @@ public record Policy(
     }
 
     /**
+     * The host settings.
+     *
      * @param rootUsers Linux users that may become root, in addition to root and the break-glass users
      * @param acceptedSudoCommands sudo commands that do not count as root access
      */
@@ -127,25 +139,33 @@ public record Policy(
         }
     }
 
-    /** @param maxFailedLogins how many logins may fail in a day, for one user or from one address */
+    /**
+     * The logging settings.
+     *
+     * @param maxFailedLogins the maximum number of failed logins per day for one user or source address
+     */
     public record Logging(int maxFailedLogins) {}
 
     /**
+     * The cluster settings.
+     *
      * @param requireQuorum whether a cluster must be quorate
-     * @param minMargin how many more votes a cluster must be able to lose
-     * @param minLinks how many corosync links each member must have
+     * @param minMargin the number of votes that a cluster must be able to lose
+     * @param minLinks the number of corosync links that each member must have
      */
     public record Cluster(boolean requireQuorum, int minMargin, int minLinks) {}
 
     /**
-     * @param to where copies of a node's configuration go; empty where the policy names no place
-     * @param keep how many of them are kept there
-     * @param recipients whose keys open them; empty for copies that are not encrypted
-     * @param maxHours how old the newest one may be, in hours
-     * @param guestsDays how old a guest's newest backup may be, in days
-     * @param guestsWithout the numbers of guests that need none
-     * @param offsite storages that are outside of the house
-     * @param keptKeys the fingerprints of keys for backups that somebody has a copy of elsewhere
+     * The backup settings.
+     *
+     * @param to the destination of configuration backups; empty if the policy sets none
+     * @param keep the number of backups to retain
+     * @param recipients the encryption recipients; empty for unencrypted backups
+     * @param maxHours the maximum age of the newest configuration backup, in hours
+     * @param guestsDays the maximum age of a guest's newest backup, in days
+     * @param guestsWithout the ids of guests that need no backup
+     * @param offsite the off-site storages
+     * @param keptKeys the fingerprints of backup encryption keys that have a copy stored elsewhere
      */
     public record Backup(
             Optional<BackupTarget> to,
@@ -165,21 +185,23 @@ public record Policy(
     }
 
     /**
-     * @param administrators users ({@code alice@pve}), groups ({@code @admins}) and tokens that may hold administrative
-     *     rights on {@code /}; {@code root@pam} always may
-     * @param tokenMaxDays how far ahead a token's expiry may lie, in days
-     * @param tokenWarnDays a token that expires within so many days should be rotated now
-     * @param tokenRotationDays how old a token's secret may be, in days
-     * @param secondFactor who must have a second factor
-     * @param withoutSecondFactor users that need none, such as a break-glass account
-     * @param enforcedRealms realms that must demand a second factor of everybody
-     * @param minRecoveryKeys recovery keys that an administrator with a second factor must have left
-     * @param rootDays on how many days of the access log {@code root@pam} may have been used
-     * @param unusedDays a user or token that nobody used for so many days counts as unused
-     * @param tenants who shares the cluster, and what is theirs
-     * @param lists who should have access, by cluster
-     * @param revokeInUse whether this run may remove tokens that a list marks as in use: {@code fix --revoke}. No file can
-     *     say so, and it is no part of what {@link Policies#canonical} tells
+     * The access control settings.
+     *
+     * @param administrators the users ({@code alice@pve}), groups ({@code @admins}) and tokens that may have
+     *     administrative privileges on {@code /}; {@code root@pam} always may
+     * @param tokenMaxDays the maximum remaining lifetime of a token, in days
+     * @param tokenWarnDays a token that expires within this many days is due for rotation
+     * @param tokenRotationDays the maximum age of a token's secret, in days
+     * @param secondFactor which users must have a second factor
+     * @param withoutSecondFactor the exempt users, such as a break-glass user
+     * @param enforcedRealms the realms that must require a second factor for all users
+     * @param minRecoveryKeys the minimum number of unused recovery keys for an administrator with a second factor
+     * @param rootDays the maximum number of days in the access log on which {@code root@pam} was used
+     * @param unusedDays the number of days without use after which a user or token counts as unused
+     * @param tenants the tenants and their resources
+     * @param lists the desired access configuration, by cluster
+     * @param revokeInUse whether this run may remove tokens that a list marks as in use ({@code fix --revoke}); it
+     *     cannot be set in a file and is not part of {@link Policies#canonical}
      */
     public record Access(
             List<String> administrators,
@@ -203,7 +225,7 @@ public record Policy(
             lists = List.copyOf(lists);
         }
 
-        /** The list for a cluster, by one of the names that it goes by; one that names no cluster is for all. */
+        /** Returns the list for a cluster with one of these names, or else the list that applies to all clusters. */
         public Optional<AccessList> list(List<String> names) {
             return lists.stream()
                     .filter(list -> list.cluster().filter(names::contains).isPresent())

@@ -18,15 +18,15 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Every key of a policy: the one table from which the reader, the JSON Schema and the reference page are made. */
+/** All policy keys. The reader, the JSON Schema and the reference page are derived from this table. */
 public final class PolicyKeys {
 
-    /** What values a key takes. */
+    /** The values that a key accepts. */
     public sealed interface Type {
-        /** In words: what would be right. */
+        /** Describes the valid values. */
         String expected();
 
-        /** One of these words; where {@code yes} and {@code no} are among them, YAML's booleans mean them. */
+        /** One of these words. If they include {@code yes} and {@code no}, YAML booleans are accepted for them. */
         record Choice(List<String> words) implements Type {
             @Override
             public String expected() {
@@ -34,7 +34,7 @@ public final class PolicyKeys {
             }
         }
 
-        /** True or false. */
+        /** A boolean. */
         record Flag() implements Type {
             @Override
             public String expected() {
@@ -42,15 +42,15 @@ public final class PolicyKeys {
             }
         }
 
-        /** A whole number from {@code min} to {@code max}. */
+        /** An integer from {@code min} to {@code max}. */
         record Whole(int min, int max) implements Type {
             @Override
             public String expected() {
-                return "a whole number from " + min + " to " + max;
+                return "an integer from " + min + " to " + max;
             }
         }
 
-        /** A list, each item once. */
+        /** A list without duplicates. */
         record ListOf(Item item) implements Type {
             @Override
             public String expected() {
@@ -58,7 +58,7 @@ public final class PolicyKeys {
             }
         }
 
-        /** One text. */
+        /** A single string. */
         record One(Item item) implements Type {
             @Override
             public String expected() {
@@ -66,19 +66,19 @@ public final class PolicyKeys {
             }
         }
 
-        /** A file with certificates, which lies on the controller; empty for none. */
+        /** A certificate file on the controller; empty for none. */
         record Roots() implements Type {
             @Override
             public String expected() {
-                return "the path of a file with certificates (PEM)";
+                return "the path of a certificate file (PEM)";
             }
         }
 
         /**
          * A list of maps.
          *
-         * @param one what a map stands for, with its article
-         * @param fields what it can hold, in the order of the reference
+         * @param one what each map represents, with its article
+         * @param fields the allowed fields, in reference order
          */
         record Maps(String one, List<Field> fields) implements Type {
             public Maps {
@@ -91,7 +91,7 @@ public final class PolicyKeys {
             }
         }
 
-        /** The list of accepted failures. */
+        /** The list of waivers. */
         record Waivers() implements Type {
             @Override
             public String expected() {
@@ -101,25 +101,25 @@ public final class PolicyKeys {
     }
 
     /**
-     * What a map of a list can hold.
+     * A field of a map in a list.
      *
-     * @param required whether it has to be there
+     * @param required whether the field is mandatory
      */
     public record Field(String name, Type type, boolean required, String doc) {}
 
-    /** What a list or a text holds. */
+    /** The format of a string value or list item. */
     public enum Item {
         USER("a Linux user name such as ops", "Linux user names", "^[a-z_][a-z0-9_-]{0,31}$"),
         SERVER("a host name or address", "host names or addresses", "^[A-Za-z0-9_:][A-Za-z0-9_.:-]*$"),
         ADDRESS("an IP address", "IP addresses", "^[0-9A-Fa-f.:]+$"),
         FINGERPRINT(
-                "a key's fingerprint such as SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU",
-                "fingerprints of keys, as ssh-keygen -l tells them",
+                "an SSH key fingerprint such as SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU",
+                "SSH key fingerprints as printed by ssh-keygen -l",
                 "^SHA256:[A-Za-z0-9+/]{43}$"),
-        GUEST("a guest's number such as 100", "guests' numbers such as 100", "^[1-9][0-9]{2,8}$"),
+        GUEST("a guest ID such as 100", "guest IDs such as 100", "^[1-9][0-9]{2,8}$"),
         BACKUP_KEY(
-                "the fingerprint of a backup key such as 4a:5b:6c:7d:8e:9f:a0:b1",
-                "fingerprints of backup keys, as proxmox-backup-client key show tells them",
+                "a backup key fingerprint such as 4a:5b:6c:7d:8e:9f:a0:b1",
+                "backup key fingerprints as printed by proxmox-backup-client key show",
                 "^[0-9a-fA-F]{2}(:[0-9a-fA-F]{2}){7,31}$"),
         PORT("a port such as 443", "ports such as 443", "^[0-9]{1,5}$"),
         NETWORK("a network such as 10.0.0.0/24", "networks such as 10.0.0.0/24", "^[0-9A-Fa-f.:]+(/[0-9]{1,3})?$"),
@@ -133,30 +133,33 @@ public final class PolicyKeys {
                 "tokens such as ci@pve!deploy",
                 "^[^\\s:/]+@[A-Za-z][A-Za-z0-9._-]+![A-Za-z][A-Za-z0-9._-]+$"),
         REALM("a realm such as pam", "realms such as pam", "^[A-Za-z][A-Za-z0-9._-]+$"),
-        NAME("a name of letters, digits, . _ -", "names of letters, digits, . _ -", "^[A-Za-z0-9._-]+$"),
+        NAME(
+                "a name (letters, digits, '.', '_' and '-')",
+                "names (letters, digits, '.', '_' and '-')",
+                "^[A-Za-z0-9._-]+$"),
         POOL(
                 "a pool such as prod or prod/web",
                 "pools such as prod or prod/web",
                 "^[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+){0,2}$"),
         PATH("an ACL path such as /vms/100", "ACL paths such as /vms/100", "^/[A-Za-z0-9._/-]*$"),
         CLUSTER(
-                "a cluster's name or the SHA-256 of its CA",
-                "clusters' names or the SHA-256 of their CAs",
+                "a cluster name or the SHA-256 of its CA",
+                "cluster names or the SHA-256 of their CAs",
                 "^[A-Za-z0-9][A-Za-z0-9:._-]{0,94}$"),
         BACKUP_TARGET(
-                "a directory such as /mnt/pve/nas/holdfast or root@backup.example.com:/srv/pve, or an empty text",
+                "a directory such as /mnt/pve/nas/holdfast or root@backup.example.com:/srv/pve, or an empty string",
                 "directories",
                 "^(|([A-Za-z0-9_][A-Za-z0-9_.-]*@?[A-Za-z0-9_.-]*:)?(/[A-Za-z0-9_.@+-]+)+)$"),
         RECIPIENT(
-                "a public key of age (age1…), or the fingerprint of one of gpg",
-                "public keys of age (age1…), or fingerprints of keys of gpg",
+                "an age public key (age1…) or a GPG key fingerprint",
+                "age public keys (age1…) or GPG key fingerprints",
                 "^(age1[a-z0-9]{20,200}|[0-9A-F]{40})$"),
         SUDO_COMMAND(
                 "a command with its full path, such as /usr/sbin/smartctl -a /dev/*",
                 "commands with their full paths",
                 "^(/|\\^|sudoedit )[^\\x00-\\x1f]{1,500}$"),
-        LINE("a text on one line", "texts on one line each", "^[^\\n\\r]{1,500}$"),
-        DAY("a day such as 2026-12-31", "days such as 2026-12-31", "^[0-9]{4}-[0-9]{2}-[0-9]{2}$");
+        LINE("a single line of text", "single lines of text", "^[^\\n\\r]{1,500}$"),
+        DAY("a date such as 2026-12-31", "dates such as 2026-12-31", "^[0-9]{4}-[0-9]{2}-[0-9]{2}$");
 
         private final String singular;
         private final String plural;
@@ -168,7 +171,7 @@ public final class PolicyKeys {
             this.pattern = pattern;
         }
 
-        /** What is wrong with {@code text} as such an item, or empty. */
+        /** Returns why {@code text} is not a valid item; empty if it is valid. */
         Optional<String> wrong(String text) {
             boolean right = switch (this) {
                 case USER -> Names.isLinuxUser(text);
@@ -192,10 +195,10 @@ public final class PolicyKeys {
             }
             if (this == RECIPIENT && text.startsWith("AGE-SECRET-KEY")) {
                 return Optional.of(
-                        "this is a private key, which opens all copies: it belongs in no policy; age-keygen -y tells the public one");
+                        "this is a private key, which decrypts all backups and must not be in a policy; get the public key with age-keygen -y");
             }
             Optional<Cidr> network = this == NETWORK ? Cidr.enclosing(text) : Optional.empty();
-            return Optional.of(network.map(right2 -> text + " has host bits set: write " + right2)
+            return Optional.of(network.map(right2 -> text + " has host bits set: use " + right2)
                     .orElseGet(() -> "\"" + text + "\" is not " + singular));
         }
     }
@@ -209,9 +212,11 @@ public final class PolicyKeys {
     }
 
     /**
-     * @param path as {@code section.key}
-     * @param get the key's value in a merged policy, as text, number, boolean or list of these
-     * @param doc what it means, in a sentence or two
+     * A policy key.
+     *
+     * @param path the key as {@code section.key}
+     * @param get returns the key's value in a merged policy: a string, number, boolean or list of these
+     * @param doc the description, in one or two sentences
      */
     public record Key(String path, Type type, Function<Policy, Object> get, String doc) {
         String section() {
@@ -223,7 +228,7 @@ public final class PolicyKeys {
         }
     }
 
-    /** The profiles that the program knows. */
+    /** The built-in profiles. */
     public static final List<String> PROFILES = List.of("baseline", "enhanced");
 
     static final List<String> WAIVER_KEYS = List.of("check", "nodes", "reason", "owner", "expires");
@@ -252,11 +257,11 @@ public final class PolicyKeys {
     private static final Type TENANTS = new Type.Maps(
             "a tenant",
             List.of(
-                    required("name", Item.LINE, "what reports call it"),
-                    new Field("members", new Type.ListOf(Item.SUBJECT), true, "its groups, users and tokens"),
-                    several("pools", Item.POOL, "pools with all that is in them"),
-                    several("storages", Item.NAME, "storages that it may use"),
-                    several("paths", Item.PATH, "further ACL paths, with all below them")));
+                    required("name", Item.LINE, "the name shown in reports"),
+                    new Field("members", new Type.ListOf(Item.SUBJECT), true, "the tenant's groups, users and tokens"),
+                    several("pools", Item.POOL, "the tenant's pools, including their members"),
+                    several("storages", Item.NAME, "the storages that the tenant may use"),
+                    several("paths", Item.PATH, "additional ACL paths, including everything below them")));
 
     private static final Type LISTS = new Type.Maps(
             "an access list",
@@ -264,15 +269,16 @@ public final class PolicyKeys {
                     optional(
                             "cluster",
                             Item.CLUSTER,
-                            "the cluster's name or the SHA-256 of its CA, or a standalone node's name; without it the list is for every cluster"),
+                            "the cluster name, the SHA-256 of its CA, or a standalone node's name; if omitted, the list applies to every cluster"),
                     new Field(
                             "users",
                             new Type.Maps(
                                     "a user",
                                     List.of(
-                                            required("id", Item.USER_ID, "its id"),
-                                            flag("enabled", "whether it may log in; true without it"),
-                                            optional("expires", Item.DAY, "the last day on which it may"))),
+                                            required("id", Item.USER_ID, "the user ID"),
+                                            flag("enabled", "whether the user may log in (default: true)"),
+                                            optional(
+                                                    "expires", Item.DAY, "the last day on which the user may log in"))),
                             false,
                             "all users"),
                     new Field(
@@ -280,8 +286,8 @@ public final class PolicyKeys {
                             new Type.Maps(
                                     "a group",
                                     List.of(
-                                            required("name", Item.NAME, "its name"),
-                                            several("members", Item.USER_ID, "the users in it"))),
+                                            required("name", Item.NAME, "the name"),
+                                            several("members", Item.USER_ID, "the users in the group"))),
                             false,
                             "all groups"),
                     new Field(
@@ -289,18 +295,25 @@ public final class PolicyKeys {
                             new Type.Maps(
                                     "a token",
                                     List.of(
-                                            required("id", Item.TOKEN_ID, "its full id"),
-                                            optional("owner", Item.LINE, "who answers for it"),
-                                            optional("purpose", Item.LINE, "what it is for"),
-                                            several("scope", Item.PATH, "the paths that it is meant for"),
-                                            optional("created", Item.DAY, "when it was first made"),
-                                            optional("rotated", Item.DAY, "when it got the secret that it has"),
-                                            optional("expires", Item.DAY, "the last day on which it may be used"),
-                                            flag("privilege_separation", "true without it"),
+                                            required("id", Item.TOKEN_ID, "the full token ID"),
+                                            optional(
+                                                    "owner", Item.LINE, "the person or team responsible for the token"),
+                                            optional("purpose", Item.LINE, "what the token is used for"),
+                                            several("scope", Item.PATH, "the ACL paths that the token is intended for"),
+                                            optional("created", Item.DAY, "the date on which the token was created"),
+                                            optional(
+                                                    "rotated",
+                                                    Item.DAY,
+                                                    "the date on which the current secret was issued"),
+                                            optional(
+                                                    "expires", Item.DAY, "the last day on which the token may be used"),
+                                            flag(
+                                                    "privilege_separation",
+                                                    "whether privilege separation is enabled (default: true)"),
                                             flag(
                                                     "in_use",
-                                                    "something depends on it: no fix removes it without --revoke"),
-                                            several("from", Item.NETWORK, "the networks that it is used from"))),
+                                                    "whether something depends on the token; if true, a fix removes it only with --revoke"),
+                                            several("from", Item.NETWORK, "the networks that the token is used from"))),
                             false,
                             "all API tokens"),
                     new Field(
@@ -308,19 +321,21 @@ public final class PolicyKeys {
                             new Type.Maps(
                                     "a role",
                                     List.of(
-                                            required("name", Item.NAME, "its name"),
-                                            several("privileges", Item.NAME, "what it holds"))),
+                                            required("name", Item.NAME, "the name"),
+                                            several("privileges", Item.NAME, "the role's privileges"))),
                             false,
-                            "the roles that do not come with Proxmox VE"),
+                            "all custom roles"),
                     new Field(
                             "acl",
                             new Type.Maps(
                                     "an ACL entry",
                                     List.of(
-                                            required("path", Item.PATH, "where it holds"),
-                                            required("subject", Item.SUBJECT, "for whom"),
-                                            required("role", Item.NAME, "what it gives"),
-                                            flag("propagate", "whether it counts below the path; true without it"))),
+                                            required("path", Item.PATH, "the ACL path"),
+                                            required("subject", Item.SUBJECT, "the user, group or token"),
+                                            required("role", Item.NAME, "the role granted"),
+                                            flag(
+                                                    "propagate",
+                                                    "whether the entry also applies below the path (default: true)"))),
                             false,
                             "all ACL entries")));
 
@@ -329,55 +344,52 @@ public final class PolicyKeys {
                     "profile",
                     new Type.Choice(PROFILES),
                     Policy::profile,
-                    "The built-in profile that everything else is merged over."),
+                    "The built-in profile that provides the defaults for all other keys."),
             new Key(
                     "sshd.root_login",
                     ROOT_LOGIN,
                     p -> p.sshd().rootLogin().label(),
-                    "The most that root may do over SSH from anywhere but the other members of its cluster."),
+                    "The most permissive root login allowed over SSH from addresses other than cluster members."),
             new Key(
                     "sshd.root_login_from_peers",
                     ROOT_LOGIN,
                     p -> p.sshd().rootLoginFromPeers().label(),
-                    "How root may come in from the other members of its cluster."
-                            + " Proxmox VE needs at least prohibit-password: migration, replication and shells use it."),
+                    "The root login allowed from other cluster members. Proxmox VE requires at least prohibit-password for migration, replication and shells."),
             new Key(
                     "sshd.password_authentication",
                     FLAG,
                     p -> p.sshd().passwordAuthentication(),
-                    "Whether anybody may log in with a password; keyboard-interactive through PAM counts as one."),
+                    "Whether SSH password authentication is allowed. This includes keyboard-interactive authentication through PAM."),
             new Key(
                     "sshd.max_auth_tries",
                     new Type.Whole(1, 100),
                     p -> p.sshd().maxAuthTries(),
-                    "How many login attempts a connection may have. Each key that an ssh agent offers is one."),
+                    "The maximum number of authentication attempts per connection. Each key that an SSH agent offers counts as one attempt."),
             new Key(
                     "sshd.break_glass",
                     new Type.ListOf(Item.USER),
                     p -> p.sshd().breakGlass(),
-                    "Users that must be able to log in by key and become root. A fix that can cut off access proves it, before where sshd is concerned, and after."
-                            + " An empty list means the user that holdfast logs in as."),
+                    "Users that must be able to log in with a key and become root. A fix that could cut off access verifies this after the change and, for sshd changes, also before it. An empty list means the user that holdfast logs in as."),
             new Key(
                     "sshd.authorized_keys",
                     new Type.ListOf(Item.FINGERPRINT),
                     p -> p.sshd().authorizedKeys(),
-                    "The keys that may open the door of root and of whoever can become root, beside one for each member of the cluster and"
-                            + " the one that holdfast uses. While the list is empty, others are a finding of low severity."),
+                    "The approved SSH keys for root and for users that can become root, in addition to one key per cluster member and the key that holdfast uses. If the list is empty, other keys are a low-severity finding."),
             new Key(
                     "time.servers",
                     new Type.ListOf(Item.SERVER),
                     p -> p.time().servers(),
-                    "Time servers that fixes write; an empty list leaves the node's own."),
+                    "The time servers that fixes configure. An empty list keeps the node's current servers."),
             new Key(
                     "time.max_offset_ms",
                     MILLISECONDS,
                     p -> p.time().maxOffsetMs(),
-                    "How far a node's clock may be from its time source, in milliseconds."),
+                    "The maximum offset between a node's clock and its time source, in milliseconds."),
             new Key(
                     "time.max_skew_ms",
                     MILLISECONDS,
                     p -> p.time().maxSkewMs(),
-                    "How far the clocks of a cluster's members may be apart, in milliseconds."),
+                    "The maximum clock difference between cluster members, in milliseconds."),
             new Key(
                     "pveproxy.port",
                     new Type.Whole(1, 65535),
@@ -387,64 +399,61 @@ public final class PolicyKeys {
                     "pveproxy.addresses",
                     new Type.ListOf(Item.ADDRESS),
                     p -> p.pveproxy().addresses(),
-                    "The addresses that pveproxy may listen on; an empty list means all, or the node's own LISTEN_IP."),
+                    "The addresses that pveproxy may listen on. An empty list means all addresses, or the node's LISTEN_IP."),
             new Key(
                     "firewall.enabled",
                     FLAG,
                     p -> p.firewall().enabled(),
-                    "Whether the firewall is to be on, for the datacenter and on each node."),
+                    "Whether the firewall must be enabled for the datacenter and on each node."),
             new Key(
                     "firewall.input_policy",
                     new Type.Choice(List.of("ACCEPT", "REJECT", "DROP")),
                     p -> p.firewall().inputPolicy().name(),
-                    "What happens to incoming packets that no rule names; with DROP, REJECT is right too."),
+                    "The action for incoming packets that match no rule. If set to DROP, REJECT is also accepted."),
             new Key(
                     "firewall.admin_networks",
                     new Type.ListOf(Item.NETWORK),
                     p -> p.firewall().adminNetworks().stream()
                             .map(Cidr::toString)
                             .toList(),
-                    "The networks that administrators come from."),
+                    "The networks that administrators connect from."),
             new Key(
                     "firewall.public_ports",
                     new Type.ListOf(Item.PORT),
                     p -> p.firewall().publicPorts().stream()
                             .map(String::valueOf)
                             .toList(),
-                    "Ports that anybody may reach: those of services that are meant for everybody."),
+                    "The ports of public services, which may be open to any address."),
             new Key(
                     "certificates.warn_days",
                     DAYS,
                     p -> p.certificates().warnDays(),
-                    "A certificate with fewer days left is a finding of low severity; one that Proxmox VE renews by itself,"
-                            + " when it should have done so."),
+                    "A certificate with fewer days left is a low-severity finding. A certificate that Proxmox VE renews automatically is reported only when its renewal is overdue."),
             new Key(
                     "certificates.fail_days",
                     DAYS,
                     p -> p.certificates().failDays(),
-                    "A certificate with fewer days left is a finding of the check's own severity;"
-                            + " at most warn_days."),
+                    "A certificate with fewer days left fails with the check's full severity. Must not exceed warn_days."),
             new Key(
                     "certificates.require_trusted",
                     FLAG,
                     p -> p.certificates().requireTrusted(),
-                    "Whether the certificate on the API's port must come from another CA than the cluster's own."),
+                    "Whether the API certificate must be issued by a CA other than the cluster's own."),
             new Key(
                     "certificates.names",
                     new Type.ListOf(Item.SERVER),
                     p -> p.certificates().names(),
-                    "Names and addresses that people and programs call the API by, beside the node's own: its certificate has to be valid for them."),
+                    "The names and addresses that clients use for the API, in addition to the node's own. The certificate must be valid for all of them."),
             new Key(
                     "certificates.ca_file",
                     new Type.Roots(),
                     p -> p.certificates().caFile().path(),
-                    "A file on the controller with the roots that your browsers and programs trust, beside those that the nodes"
-                            + " trust; a relative path starts at the file that names it."),
+                    "A file on the controller with the root CAs that your browsers and API clients trust, in addition to those that the nodes trust. A relative path is resolved from the file that sets this key."),
             new Key(
                     "host.root_users",
                     new Type.ListOf(Item.USER),
                     p -> p.host().rootUsers(),
-                    "Linux users that may become root, beside root, those of sshd.break_glass, and the user that holdfast logs in as."),
+                    "Linux users that may become root, in addition to root, the users in sshd.break_glass and the user that holdfast logs in as."),
             new Key(
                     "host.accepted_sudo_commands",
                     new Type.ListOf(Item.SUDO_COMMAND),
@@ -454,7 +463,7 @@ public final class PolicyKeys {
                     "logging.max_failed_logins",
                     new Type.Whole(1, 1_000_000),
                     p -> p.logging().maxFailedLogins(),
-                    "How many logins may fail in a day, for one user or from one address, before it counts as guessing."),
+                    "The maximum number of failed logins per day for one user or source address. More failures are reported as password guessing."),
             new Key(
                     "cluster.require_quorum",
                     FLAG,
@@ -464,132 +473,126 @@ public final class PolicyKeys {
                     "cluster.min_margin",
                     new Type.Whole(0, 31),
                     p -> p.cluster().minMargin(),
-                    "How many more votes a cluster must be able to lose."),
+                    "The number of votes that a cluster must be able to lose without losing quorum."),
             new Key(
                     "cluster.min_links",
                     new Type.Whole(1, 8),
                     p -> p.cluster().minLinks(),
-                    "How many corosync links each member must have. Two networks are better than one."),
+                    "The minimum number of corosync links per member. Two independent networks are recommended."),
             new Key(
                     "access.administrators",
                     new Type.ListOf(Item.SUBJECT),
                     p -> p.access().administrators(),
-                    "Who may hold administrative rights on /, beside root@pam: the role Administrator, or any with"
-                            + " Permissions.Modify, Sys.Modify or Realm.Allocate. A group stands for its members."),
+                    "The users, groups and tokens that may have administrative privileges on /, in addition to root@pam. This means the Administrator role or any role with Permissions.Modify, Sys.Modify or Realm.Allocate. A group includes its members."),
             new Key(
                     "access.token_max_days",
                     DAYS,
                     p -> p.access().tokenMaxDays(),
-                    "How many days ahead a token's expiry may lie; a token without expiry is a finding always."),
+                    "The maximum remaining lifetime of a token, in days. A token without an expiry date is always a finding."),
             new Key(
                     "access.token_warn_days",
                     DAYS,
                     p -> p.access().tokenWarnDays(),
-                    "A token that expires within so many days should be rotated now."),
+                    "A token that expires within this many days is due for rotation."),
             new Key(
                     "access.token_rotation_days",
                     DAYS,
                     p -> p.access().tokenRotationDays(),
-                    "How many days a token's secret may be old. Proxmox VE does not keep its age: it comes from the"
-                            + " access list, or from created= and rotated= in the token's comment."),
+                    "The maximum age of a token's secret, in days. Proxmox VE does not record the age, so it is taken from the access list or from created= and rotated= in the token's comment."),
             new Key(
                     "access.second_factor",
                     new Type.Choice(List.of("nobody", "administrators", "everybody")),
                     p -> p.access().secondFactor().label(),
-                    "Who must have a second factor, of those who can log in with a password."),
+                    "Which of the users that can log in with a password must have a second factor."),
             new Key(
                     "access.without_second_factor",
                     new Type.ListOf(Item.USER_ID),
                     p -> p.access().withoutSecondFactor(),
-                    "Users that need none, such as a root@pam that is kept for emergencies."),
+                    "Users that are exempt from two-factor authentication, such as a root@pam account reserved for emergencies."),
             new Key(
                     "access.enforced_realms",
                     new Type.ListOf(Item.REALM),
                     p -> p.access().enforcedRealms(),
-                    "Realms that must demand a second factor of everybody. Such a realm takes TOTP or recovery keys,"
-                            + " or Yubico's, and refuses WebAuthn."),
+                    "Realms that must require a second factor for all users. Such a realm accepts TOTP and recovery keys, or Yubico OTP, and rejects WebAuthn."),
             new Key(
                     "access.min_recovery_keys",
                     new Type.Whole(0, 10),
                     p -> p.access().minRecoveryKeys(),
-                    "How many recovery keys an administrator with a second factor must have left."),
+                    "The minimum number of unused recovery keys for an administrator with a second factor."),
             new Key(
                     "access.root_days",
                     DAYS,
                     p -> p.access().rootDays(),
-                    "On how many days of the access log root@pam may have been used; Proxmox VE keeps about a week."),
+                    "The maximum number of days in the access log on which root@pam was used. Proxmox VE retains about a week of this log."),
             new Key(
                     "access.unused_days",
                     DAYS,
                     p -> p.access().unusedDays(),
-                    "A user or token that nobody used for so many days counts as unused; until the members' logs and stored"
-                            + " scans reach back as far, it cannot be told."),
+                    "A user or token that has not been used for this many days counts as unused. The result is unknown until the logs and stored scans cover that period."),
             new Key(
                     "access.tenants",
                     TENANTS,
                     p -> p.access().tenants().stream().map(PolicyKeys::plain).toList(),
-                    "Who shares the cluster, and what is theirs: a right that reaches further is a finding."),
+                    "The tenants that share the cluster, and their resources. Permissions beyond a tenant's resources are a finding."),
             new Key(
                     "access.lists",
                     LISTS,
                     p -> p.access().lists().stream().map(PolicyKeys::plain).toList(),
-                    "Who should have access; holdfast access export writes it."),
+                    "The desired users, groups, tokens, roles and permissions. Generate this list with holdfast access export."),
             new Key(
                     "backup.to",
                     new Type.One(Item.BACKUP_TARGET),
                     p -> p.backup().to().map(BackupTarget::text).orElse(""),
-                    "Where a fix has each node copy its configuration to, once a day: a directory on another disk or a mounted storage,"
-                            + " or one on another machine that root can log in to by key. An empty text names none."),
+                    "The destination of the daily configuration backup that a fix sets up on each node: a directory on another disk or a mounted storage, or on another machine that root can log in to with a key. An empty string means no destination."),
             new Key(
                     "backup.keep",
                     new Type.Whole(1, 1000),
                     p -> p.backup().keep(),
-                    "How many copies of its configuration a node keeps there."),
+                    "The number of configuration backups that each node retains at the destination."),
             new Key(
                     "backup.recipients",
                     new Type.ListOf(Item.RECIPIENT),
                     p -> p.backup().recipients().stream().map(Recipient::text).toList(),
-                    "Whose keys open these copies, all of age or all of gpg, whose keys are in root's keyring. They hold passwords and"
-                            + " private keys; an empty list leaves them readable for whoever can read the files."),
+                    "The public keys that configuration backups are encrypted to: either all age keys, or all GPG keys from root's keyring. Backups contain passwords and private keys; an empty list leaves them unencrypted."),
             new Key(
                     "backup.max_hours",
                     new Type.Whole(1, 8760),
                     p -> p.backup().maxHours(),
-                    "How old the newest copy of a node's configuration may be, in hours."),
+                    "The maximum age of a node's newest configuration backup, in hours."),
             new Key(
                     "backup.guests_days",
                     new Type.Whole(1, 3650),
                     p -> p.backup().guestsDays(),
-                    "How old the newest backup of a guest may be, in days."),
+                    "The maximum age of a guest's newest backup, in days."),
             new Key(
                     "backup.guests_without",
                     new Type.ListOf(Item.GUEST),
                     p -> p.backup().guestsWithout(),
-                    "Guests that need no backup."),
+                    "Guests that do not need a backup."),
             new Key(
                     "backup.offsite",
                     new Type.ListOf(Item.NAME),
                     p -> p.backup().offsite(),
-                    "Storages for backups that others run, or that are outside of your house; those with a public address are known as such."),
+                    "Backup storages that are off-site or operated by a third party. Storages with a public address count as off-site automatically."),
             new Key(
                     "backup.kept_keys",
                     new Type.ListOf(Item.BACKUP_KEY),
                     p -> p.backup().keptKeys(),
-                    "Fingerprints of keys for backups that you have a copy of outside of the cluster, such as on paper."),
+                    "The fingerprints of backup encryption keys that you keep a copy of outside the cluster, for example on paper."),
             new Key(
                     "waivers",
                     new Type.Waivers(),
                     p -> p.waivers().stream().map(PolicyKeys::plain).toList(),
-                    "Failures that somebody has accepted until a date; the real verdict stays visible."));
+                    "Failures that are accepted until an expiry date. The actual result remains visible in reports."));
 
     private PolicyKeys() {}
 
-    /** All keys, in the order of the reference. */
+    /** Returns all keys, in reference order. */
     public static List<Key> all() {
         return ALL;
     }
 
-    /** The map that a policy has for a tenant. */
+    /** Converts a tenant to its policy representation. */
     public static Map<String, Object> plain(Tenant tenant) {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("name", tenant.name());
@@ -600,7 +603,7 @@ public final class PolicyKeys {
         return map;
     }
 
-    /** The map that a policy has for an access list: what is not there, or as it is without being said, is left out. */
+    /** Converts an access list to its policy representation, omitting absent and default values. */
     public static Map<String, Object> plain(AccessList list) {
         Map<String, Object> map = new LinkedHashMap<>();
         list.cluster().ifPresent(cluster -> map.put("cluster", cluster));

@@ -32,10 +32,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads one layer of a policy into settings by path, and tells every mistake in it. */
+/** Reads one layer of a policy into settings by path and reports all errors in it. */
 final class PolicyReader {
 
-    /** A value that has passed its key's rules. */
+    /** A validated value. */
     record Setting(Object value, Where where) {}
 
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d{0,8})");
@@ -51,7 +51,11 @@ final class PolicyReader {
         this.problems = problems;
     }
 
-    /** @param prefix how the keys are called in messages: empty, or {@code holdfast.} */
+    /**
+     * Reads one layer.
+     *
+     * @param prefix the prefix of keys in messages: empty or {@code holdfast.}
+     */
     static Map<String, Setting> read(Value layer, String prefix, Problems problems) {
         return new PolicyReader(prefix, problems).layer(layer);
     }
@@ -64,7 +68,7 @@ final class PolicyReader {
         if (!(layer instanceof Mapping top)) {
             problems.add(
                     layer.where(),
-                    (prefix.isEmpty() ? "a policy" : "holdfast") + " is a map of keys such as sshd:, not "
+                    (prefix.isEmpty() ? "a policy" : "holdfast") + " must be a map with keys such as 'sshd', not "
                             + layer.what());
             return settings;
         }
@@ -94,7 +98,7 @@ final class PolicyReader {
         if (!(value instanceof Mapping map)) {
             problems.add(
                     value.where(),
-                    prefix + section + " is a map with " + String.join(", ", names) + ", not " + value.what());
+                    prefix + section + " must be a map with " + String.join(", ", names) + ", not " + value.what());
             return;
         }
         map.entries()
@@ -115,7 +119,7 @@ final class PolicyReader {
                         .filter(key -> key.name().equals(name))
                         .findFirst()
                         .map(key -> "did you mean " + prefix + key.path() + "?"))
-                .orElseGet(() -> "it can be " + String.join(", ", names));
+                .orElseGet(() -> "valid keys are " + String.join(", ", names));
         problems.add(entry.where(), "unknown key " + prefix + section + name + "; " + near);
     }
 
@@ -125,7 +129,7 @@ final class PolicyReader {
                 .ifPresent(right -> settings.put(key.path(), new Setting(right, value.where())));
     }
 
-    /** A value that is right; what is wrong with it is told otherwise. */
+    /** Returns the value if it is valid; otherwise reports the error. */
     private Optional<Object> read(String path, PolicyKeys.Type type, Value value) {
         Optional<Object> read = switch (type) {
             case PolicyKeys.Type.Choice(List<String> words) ->
@@ -166,7 +170,7 @@ final class PolicyReader {
                 || type instanceof PolicyKeys.Type.Waivers;
     }
 
-    /** Each map as a map of its fields that are right; empty when {@code value} is no list. */
+    /** Returns the validated fields of each valid map; empty if {@code value} is not a list. */
     private Optional<Object> maps(String path, PolicyKeys.Type.Maps type, Value value) {
         if (!(value instanceof Sequence sequence)) {
             return Optional.empty();
@@ -177,7 +181,7 @@ final class PolicyReader {
             if (!(element instanceof Mapping map)) {
                 problems.add(
                         element.where(),
-                        prefix + path + ": " + type.one() + " is a map with " + String.join(", ", names) + ", not "
+                        prefix + path + ": " + type.one() + " must be a map with " + String.join(", ", names) + ", not "
                                 + shown(element));
                 continue;
             }
@@ -194,7 +198,9 @@ final class PolicyReader {
                     read(path + "." + field.name(), field.type(), given.get())
                             .ifPresent(right -> fields.put(field.name(), right));
                 } else if (field.required()) {
-                    problems.add(map.where(), prefix + path + ": " + type.one() + " here lacks " + field.name());
+                    problems.add(
+                            map.where(),
+                            prefix + path + ": " + type.one() + " is missing the required field " + field.name());
                 }
             }
             if (problems.size() == before) {
@@ -238,7 +244,7 @@ final class PolicyReader {
                 : Optional.empty();
     }
 
-    /** Empty when {@code value} is no list; a wrong item is told here. */
+    /** Returns the valid items and reports the others; empty if {@code value} is not a list. */
     private Optional<Object> list(String path, PolicyKeys.Type type, Item item, Value value) {
         if (!(value instanceof Sequence sequence)) {
             return Optional.empty();
@@ -255,7 +261,7 @@ final class PolicyReader {
             if (wrong.isPresent()) {
                 problems.add(scalar.where(), prefix + path + ": " + Clean.line(wrong.get(), 300));
             } else if (!items.add(scalar.text())) {
-                problems.add(scalar.where(), prefix + path + ": " + scalar.text() + " stands here twice");
+                problems.add(scalar.where(), prefix + path + ": " + scalar.text() + " is listed twice");
             }
         }
         return Optional.of(List.copyOf(items));
@@ -272,7 +278,7 @@ final class PolicyReader {
             } else {
                 problems.add(
                         element.where(),
-                        prefix + "waivers: a waiver is a map with " + String.join(", ", PolicyKeys.WAIVER_KEYS));
+                        prefix + "waivers: a waiver must be a map with " + String.join(", ", PolicyKeys.WAIVER_KEYS));
             }
         }
         return Optional.of(List.copyOf(waivers));
@@ -291,13 +297,13 @@ final class PolicyReader {
         if (!missing.isEmpty()) {
             problems.add(
                     map.where(),
-                    prefix + "waivers: this waiver lacks " + String.join(", ", missing) + "; all of "
+                    prefix + "waivers: this waiver is missing " + String.join(", ", missing) + "; all of "
                             + String.join(", ", PolicyKeys.WAIVER_KEYS) + " are required");
             return Optional.empty();
         }
-        String check = text(map, "check", CHECK, "a check id or glob such as certificate.*");
-        String reason = text(map, "reason", null, "a sentence on one line");
-        String owner = text(map, "owner", null, "who accepted it, on one line");
+        String check = text(map, "check", CHECK, "a check ID or glob such as certificate.*");
+        String reason = text(map, "reason", null, "a single line of text");
+        String owner = text(map, "owner", null, "the person or team responsible, on one line");
         String expires = text(map, "expires", DATE, "a date such as 2026-12-31");
         List<String> nodes = nodes(map);
         if (problems.size() > before) {
@@ -306,7 +312,7 @@ final class PolicyReader {
         try {
             return Optional.of(new Waiver(check, nodes, reason, owner, LocalDate.parse(expires)));
         } catch (DateTimeException e) {
-            problems.add(where(map, "expires"), prefix + "waivers.expires: there is no day " + expires);
+            problems.add(where(map, "expires"), prefix + "waivers.expires: invalid date " + expires);
             return Optional.empty();
         }
     }
@@ -323,7 +329,8 @@ final class PolicyReader {
             }
         }
         if (items.isEmpty()) {
-            problems.add(value.where(), prefix + "waivers.nodes is empty: name the nodes, or write [\"*\"]");
+            problems.add(
+                    value.where(), prefix + "waivers.nodes is empty: list the nodes, or use [\"*\"] for all nodes");
         }
         return nodes;
     }
@@ -345,7 +352,7 @@ final class PolicyReader {
         return map.get(name).map(Value::where).orElse(map.where());
     }
 
-    /** The policy of settings that hold every key. */
+    /** Builds a policy from settings that contain every key. */
     static Policy policy(Map<String, Setting> s) {
         return new Policy(
                 text(s, "profile"),
@@ -417,7 +424,7 @@ final class PolicyReader {
                         .map(Fields::of)
                         .map(PolicyReader::accessList)
                         .toList(),
-                // Consent to one run, which no file gives.
+                // Only the command line can allow this, for a single run.
                 /* revokeInUse= */ false);
     }
 
@@ -470,7 +477,7 @@ final class PolicyReader {
                         .toList());
     }
 
-    /** A map that has passed its fields' rules. */
+    /** A map with validated fields. */
     private record Fields(Map<?, ?> map) {
         static Fields of(Object item) {
             return new Fields((Map<?, ?>) item);

@@ -3,16 +3,16 @@ package holdfast.policy;
 import holdfast.text.Labelled;
 import java.util.Locale;
 
-/** How far root gets over SSH, strictest first, so that {@code compareTo} ranks them. */
+/** The allowed root login over SSH, strictest first, so that {@code compareTo} ranks the values. */
 public enum RootLogin implements Labelled {
-    /** Not at all. */
+    /** No root login. */
     NO,
-    /** With a key, never with a password. */
+    /** Key authentication only. */
     PROHIBIT_PASSWORD,
-    /** With a password too. */
+    /** Key or password authentication. */
     YES;
 
-    /** As the policy and sshd_config(5) spell it. */
+    /** Returns the value used in the policy and in sshd_config(5). */
     @Override
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

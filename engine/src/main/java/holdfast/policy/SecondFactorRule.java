@@ -1,14 +1,14 @@
 package holdfast.policy;
 
-/** Who must have a second factor. */
+/** Which users must have a second factor. */
 public enum SecondFactorRule {
     NOBODY,
-    /** Whoever can give himself every right. */
+    /** Users who can grant themselves any privilege. */
     ADMINISTRATORS,
-    /** Everybody who can log in. */
+    /** All users who can log in. */
     EVERYBODY;
 
-    /** As policies spell it: lower case. */
+    /** Returns the value used in policies: lower case. */
     public String label() {
         return name().toLowerCase(java.util.Locale.ROOT);
     }

@@ -5,39 +5,39 @@ import java.time.LocalDate;
 import java.util.List;
 
 /**
- * A failure that somebody has accepted until a date.
+ * Accepts a failure until an expiry date.
  *
  * @param check a check id or glob
  * @param nodes node names or globs
- * @param reason why it is accepted
- * @param owner who accepted it
- * @param expires the last day on which it holds
+ * @param reason the reason for the waiver
+ * @param owner the person or team responsible
+ * @param expires the last day on which the waiver is valid
  */
 public record Waiver(String check, List<String> nodes, String reason, String owner, LocalDate expires) {
     public Waiver {
         nodes = List.copyOf(nodes);
     }
 
-    /** Whether it means this check. */
+    /** Whether the waiver matches this check. */
     public boolean isAbout(String id) {
         return Glob.matches(check, id);
     }
 
-    /** Whether it means a node or cluster that has one of these names. */
+    /** Whether the waiver matches a node or cluster with one of these names. */
     public boolean names(List<String> names) {
         return nodes.stream().anyMatch(glob -> names.stream().anyMatch(name -> Glob.matches(glob, name)));
     }
 
     /**
-     * Whether it means a cluster: by its name, or by naming every member. Who names one member has not accepted what is
-     * wrong with all of them.
+     * Whether the waiver matches a cluster, by its name or by matching every member. A waiver for one member does not
+     * cover a cluster-wide failure.
      */
     public boolean namesCluster(String cluster, List<String> members) {
         return names(List.of(cluster))
                 || (!members.isEmpty() && members.stream().allMatch(member -> names(List.of(member))));
     }
 
-    /** Whether its last day has passed; it holds to the end of that day. */
+    /** Whether the waiver has expired. It is valid through the end of its expiry date. */
     public boolean expiredOn(LocalDate day) {
         return day.isAfter(expires);
     }

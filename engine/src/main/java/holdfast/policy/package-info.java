@@ -1,4 +1,4 @@
-/** What "right" means: the policy file, its profiles, and how they merge. */
+/** The desired state: policy files, profiles, and how they are merged. */
 @NullMarked
 package holdfast.policy;
 

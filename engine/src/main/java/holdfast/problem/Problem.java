@@ -2,10 +2,10 @@ package holdfast.problem;
 
 import holdfast.text.Clean;
 
-/** One mistake: where it is, what is wrong, and what would be right. */
+/** An error in user input: its location and a message that says what is wrong and what is expected. */
 public record Problem(Where where, String message) {
 
-    /** {@code file:line:column: message}, safe to print. */
+    /** Returns {@code file:line:column: message}, safe to print. */
     @Override
     public String toString() {
         return where + ": " + Clean.line(message, 1000);

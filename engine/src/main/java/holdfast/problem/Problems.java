@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** Collects mistakes, each once, so that all of them are told together. */
+/** Collects distinct errors so that they can be reported together. */
 public final class Problems {
 
     private static final int LIMIT = 1000;
@@ -21,7 +21,7 @@ public final class Problems {
         }
     }
 
-    /** One that was collected elsewhere. */
+    /** Adds a problem that was collected elsewhere. */
     public void add(Problem problem) {
         add(problem.where(), problem.message());
     }
@@ -42,14 +42,18 @@ public final class Problems {
         return List.copyOf(found);
     }
 
-    /** @throws ProblemsException with everything that was collected, if anything was */
+    /**
+     * Throws if any problem was collected.
+     *
+     * @throws ProblemsException with all problems
+     */
     public void throwIfAny() {
         if (!found.isEmpty()) {
             throw new ProblemsException(list());
         }
     }
 
-    /** The candidate that {@code word} is most likely a misspelling of. */
+    /** Returns the candidate that {@code word} is most likely a misspelling of. */
     public static Optional<String> didYouMean(String word, Collection<String> candidates) {
         if (word.length() > 100) {
             return Optional.empty();
@@ -70,14 +74,16 @@ public final class Problems {
         return best;
     }
 
-    /** {@code ; did you mean "x"?}, or nothing. */
+    /** Returns {@code ; did you mean "x"?} or an empty string. */
     public static String hint(String word, Collection<String> candidates) {
         return didYouMean(word, candidates)
                 .map(near -> "; did you mean \"" + near + "\"?")
                 .orElse("");
     }
 
-    /** Optimal string alignment: insert, delete, replace, swap neighbours. */
+    /**
+     * Returns the optimal string alignment distance: insertions, deletions, substitutions and adjacent transpositions.
+     */
     private static int distance(String a, String b) {
         List<int[]> rows = new ArrayList<>();
         for (int i = 0; i <= a.length(); i++) {

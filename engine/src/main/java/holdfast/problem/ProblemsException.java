@@ -3,7 +3,7 @@ package holdfast.problem;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What a person wrote cannot be used; carries every mistake that was found. */
+/** Thrown if user input is invalid. Contains all errors that were found. */
 public final class ProblemsException extends RuntimeException {
 
     private static final int SHOWN = 30;

@@ -3,20 +3,20 @@ package holdfast.problem;
 import holdfast.text.Clean;
 
 /**
- * A place in something that a person wrote.
+ * A location in user input.
  *
- * @param file the file as the person named it, or what else it is ({@code --limit})
- * @param line from 1; 0 when the whole file is meant
- * @param column from 1; 0 when the whole line is meant
+ * @param file the file as the user gave it, or another source such as {@code --limit}
+ * @param line starting at 1; 0 for the entire file
+ * @param column starting at 1; 0 for the entire line
  */
 public record Where(String file, int line, int column) {
 
-    /** The file as a whole. */
+    /** Returns the location of an entire file. */
     public static Where in(String file) {
         return new Where(file, 0, 0);
     }
 
-    /** The same line, {@code columns} further to the right. */
+    /** Returns the location {@code columns} further to the right. */
     public Where right(int columns) {
         return new Where(file, line, column + columns);
     }

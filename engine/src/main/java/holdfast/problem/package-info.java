@@ -1,4 +1,4 @@
-/** Mistakes in what people wrote: collected, placed, and told all at once. */
+/** Collects errors in user input, with their locations, and reports them together. */
 @NullMarked
 package holdfast.problem;
 

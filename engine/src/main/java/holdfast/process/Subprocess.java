@@ -30,13 +30,14 @@ public final class Subprocess implements AutoCloseable {
         return new Subprocess(program.start());
     }
 
-    /** The exit status, and the standard output and error as far as they go to pipes. */
+    /** The exit status, and the standard output and error if they are piped. */
     public record Result(int exitStatus, byte[] output, byte[] errors) {}
 
     /**
-     * Runs a program to its end. A program that exceeds an output limit is killed, and that output is one byte longer than its limit.
+     * Runs a program to completion. A program that exceeds an output limit is killed, and that output is one byte
+     * longer than its limit.
      *
-     * @throws TimeoutException if it does not end in time
+     * @throws TimeoutException if the program does not finish in time
      */
     public static Result run(ProcessBuilder program, Duration limit, int mostOutput, int mostErrors)
             throws IOException, InterruptedException, TimeoutException {
@@ -94,7 +95,12 @@ public final class Subprocess implements AutoCloseable {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-        /** @param kills whether more output than {@code most} kills the program; otherwise the oldest output is discarded */
+        /**
+         * Starts reading.
+         *
+         * @param kills whether more output than {@code most} kills the program; otherwise the oldest output is
+         *     discarded
+         */
         private Capture(InputStream in, int most, boolean kills) {
             Thread.ofVirtual().start(() -> {
                 byte[] buffer = new byte[8192];

@@ -14,24 +14,24 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The templates of a user's own directory, read once, so that a plan and what is applied cannot differ. */
+/** The user's custom templates. They are read once, so that the applied change cannot differ from the plan. */
 final class OwnTemplates {
 
-    /** The largest template in bytes. */
+    /** The maximum template size in bytes. */
     private static final int LIMIT = 64 << 10;
 
     private static final int MOST_FILES = 1000;
 
     /**
-     * A template that a user wrote.
+     * A custom template.
      *
-     * @param file as the user named its directory
+     * @param file the path, based on the directory as the user gave it
      */
     record Own(Path file, String source) {}
 
     private OwnTemplates() {}
 
-    /** Every file by its path below the directory, such as {@code sshd/root-login.conf.ftl}. */
+    /** Returns every file by its relative path, such as {@code sshd/root-login.conf.ftl}. */
     static Map<String, Own> read(Path directory, Problems problems) {
         Map<String, Own> found = new TreeMap<>();
         try (Stream<Path> walk = Files.walk(directory, 4)) {
@@ -43,7 +43,9 @@ final class OwnTemplates {
                     .sorted()
                     .toList();
             if (files.size() > MOST_FILES) {
-                problems.add(Where.in(directory.toString()), "more than 1000 files: not a directory of templates");
+                problems.add(
+                        Where.in(directory.toString()),
+                        "contains more than 1000 files, which is too many for a template directory");
                 return Map.of();
             }
             files.forEach(file -> read(root, file, problems)
@@ -53,12 +55,12 @@ final class OwnTemplates {
                     Where.in(directory.toString()),
                     Files.isDirectory(directory)
                             ? "cannot be read: " + e.getMessage()
-                            : "not a directory; --templates takes one with files such as sshd/root-login.conf.ftl");
+                            : "not a directory; --templates requires a directory with files such as sshd/root-login.conf.ftl");
         }
         return found;
     }
 
-    /** Editors and version control leave such files. */
+    /** Whether the file is a dotfile or backup left by an editor or version control. */
     private static boolean isHidden(Path relative) {
         for (Path part : relative) {
             if (part.toString().startsWith(".") || part.toString().endsWith("~")) {
@@ -73,12 +75,11 @@ final class OwnTemplates {
         try {
             Path real = file.toRealPath();
             if (!real.startsWith(root)) {
-                problems.add(
-                        where, "a symbolic link that leaves the directory of the templates; copy the file instead");
+                problems.add(where, "this symbolic link points outside the template directory; copy the file instead");
                 return Optional.empty();
             }
             if (!Files.isRegularFile(real)) {
-                problems.add(where, "not a plain file");
+                problems.add(where, "not a regular file");
                 return Optional.empty();
             }
             byte[] bytes;
@@ -86,7 +87,7 @@ final class OwnTemplates {
                 bytes = input.readNBytes(LIMIT + 1);
             }
             if (bytes.length > LIMIT) {
-                problems.add(where, "larger than 64 KiB, which no template is");
+                problems.add(where, "exceeds the template size limit of 64 KiB");
                 return Optional.empty();
             }
             return TextFile.decode(bytes, file.toString(), problems);

@@ -11,27 +11,27 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * A template and what it is for.
+ * A template and its purpose.
  *
- * @param name below {@code templates/}, without {@code .ftl}
- * @param target the file on the node that it becomes
+ * @param name the path below {@code templates/}, without {@code .ftl}
+ * @param target the file that it produces on the node
  * @param check the id of the check that uses it
- * @param model the record with its values; its components are the template's variables
+ * @param model the record whose components are the template's variables
  */
 public record Snippet(String name, String target, String check, Class<? extends Record> model) {
 
     /**
-     * A value that a template may use.
+     * A variable that a template may use.
      *
-     * @param name as templates write it
-     * @param type what it can be, in words
+     * @param name the name used in templates
+     * @param type a description of its values
      */
     public record Variable(String name, String type) {}
 
     /**
-     * What the template may use, in the order of the model.
+     * Returns the template's variables, in model order.
      *
-     * @throws IllegalStateException for a component of a type that may not stand in a template
+     * @throws IllegalStateException if a component has a type that is not allowed in templates
      */
     public List<Variable> variables() {
         return Arrays.stream(model.getRecordComponents())

@@ -9,19 +9,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a template before FreeMarker does, and lets pass only the little that a reviewer can take in at a glance:
- * {@code if}, {@code elseif}, {@code else}, {@code list}, {@code sep}, and expressions of variables, comparisons and
- * three questions. What is not known is refused, so that nothing that FreeMarker may learn is let in.
+ * Validates a template before FreeMarker parses it. Only a small, easily reviewed subset is allowed: {@code if},
+ * {@code elseif}, {@code else}, {@code list}, {@code sep}, and expressions with variables, comparisons and three
+ * built-ins. Everything else is rejected, including any future FreeMarker feature.
  *
- * @param uses every variable that is used, with its place
- * @param mistakes what is refused
+ * @param uses every variable reference, with its position
+ * @param mistakes the violations
  */
 record Strict(List<Use> uses, List<Mistake> mistakes) {
 
-    /** A variable at a place, that is not the variable of a list around it. */
+    /** A reference to a variable other than an enclosing loop variable. */
     record Use(String name, int line, int column) {}
 
-    /** What is refused, and where. */
+    /** A violation and its position. */
     record Mistake(int line, int column, String message) {}
 
     private static final Pattern START = Pattern.compile("<#--|</?[#@]|[$#]\\{");
@@ -35,7 +35,7 @@ record Strict(List<Use> uses, List<Mistake> mistakes) {
     private static final Pattern TOKEN = Pattern.compile(
             "\\s*(?:(?<name>[a-z][A-Za-z0-9]*)|\\?(?<question>[A-Za-z_]+)|(?<number>\\d{1,9})|(?<text>\"[A-Za-z0-9 _:/-]*\")"
                     + "|(?<not>!(?!=))|(?<operator>==|!=|&&|\\|\\|)|(?<open>\\()|(?<close>\\)))\\s*");
-    /** Not a variable's name. */
+    /** Marks an if block. It cannot be a variable name. */
     private static final String IF = "<#if>";
 
     private static final Set<String> QUESTIONS = Set.of("has_content", "size", "c");
@@ -52,7 +52,7 @@ record Strict(List<Use> uses, List<Mistake> mistakes) {
         private final String source;
         private final List<Use> uses = new ArrayList<>();
         private final List<Mistake> mistakes = new ArrayList<>();
-        /** The blocks around a place, the innermost first: a list by its variable, an if as {@link #IF}. */
+        /** The enclosing blocks, innermost first: the loop variable for a list, {@link #IF} for an if. */
         private final Deque<String> blocks = new ArrayDeque<>();
 
         Reader(String source) {
@@ -68,11 +68,11 @@ record Strict(List<Use> uses, List<Mistake> mistakes) {
             return new Strict(List.copyOf(uses), List.copyOf(mistakes));
         }
 
-        /** Where to go on. */
+        /** Validates one construct and returns the position after it. */
         private int piece(int at, String start) {
             if (start.equals("<#--")) {
                 int end = source.indexOf("-->", at);
-                // FreeMarker tells of a comment without an end.
+                // FreeMarker reports an unterminated comment.
                 return end < 0 ? source.length() : end + 3;
             }
             Matcher list = at(LIST, at);
@@ -92,8 +92,10 @@ record Strict(List<Use> uses, List<Mistake> mistakes) {
             Matcher bare = at(BARE, at);
             if (bare.lookingAt()) {
                 if (bare.group().startsWith("<#else") && !IF.equals(blocks.peekFirst())) {
-                    // FreeMarker takes it for what an empty list shows, and the list's variable is not there then.
-                    mistake(at, "<#else> belongs to an <#if> here; ask <#if xs?has_content> for an empty list");
+                    // FreeMarker would treat it as the branch for an empty list, where the loop variable is undefined.
+                    mistake(
+                            at,
+                            "<#else> is only allowed inside <#if>; to test for an empty list, use <#if xs?has_content>");
                 }
                 return bare.end();
             }
@@ -113,12 +115,12 @@ record Strict(List<Use> uses, List<Mistake> mistakes) {
             if (name.lookingAt()) {
                 mistake(
                         at,
-                        "%s> is not allowed here: a template has only <#if x>, <#elseif x>, <#else>, <#list xs as x> and"
+                        "%s> is not allowed: templates support only <#if x>, <#elseif x>, <#else>, <#list xs as x> and"
                                         .formatted(name.group())
                                 + " <#sep>");
                 return name.end();
             }
-            mistake(at, "only ${variable} is understood here");
+            mistake(at, "only the ${variable} syntax is supported");
             return at + start.length();
         }
 
@@ -141,7 +143,7 @@ record Strict(List<Use> uses, List<Mistake> mistakes) {
                     if (!QUESTIONS.contains(question)) {
                         mistake(
                                 at + token.start("question") - 1,
-                                "?%s is not allowed: a template has only ?has_content, ?size and ?c"
+                                "?%s is not allowed: templates support only ?has_content, ?size and ?c"
                                         .formatted(question));
                         return;
                     }
@@ -154,7 +156,7 @@ record Strict(List<Use> uses, List<Mistake> mistakes) {
                     }
                     afterValue = true;
                 } else if ((token.group("not") != null || token.group("open") != null) && afterValue) {
-                    // A default would hide a missing value, and there is nothing to call.
+                    // A default value would hide a missing variable, and there are no functions to call.
                     refused(text, at + from);
                     return;
                 } else {
@@ -169,7 +171,7 @@ record Strict(List<Use> uses, List<Mistake> mistakes) {
         private void refused(String text, int at) {
             mistake(
                     at,
-                    "\"%s\" is more than a template may say: variables, == != && || ! gt lt, numbers and \"words\""
+                    "the expression \"%s\" is not allowed: use only variables, == != && || ! gt lt, numbers and \"strings\""
                             .formatted(text.strip()));
         }
 

@@ -26,35 +26,39 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders the text that can land on nodes. Strict: a value that is not there is an error that names template, line and
- * variable; numbers and booleans have no locale; values are of types that cannot add a line or a directive; and a
- * template has no way to a file, another template or a Java object.
+ * Renders the text that is written to nodes. Rendering is strict: a missing value is an error that names the template,
+ * line and variable; numbers and booleans ignore the locale; the value types cannot inject a line or directive; and a
+ * template cannot access files, other templates or Java objects.
  *
- * <p>A user may replace templates. A mistake in one of those is a {@link ProblemsException}, and a mistake in one of
- * ours an {@link IllegalStateException}.
+ * <p>Users can override templates. An error in a custom template is a {@link ProblemsException}; an error in a built-in
+ * one is an {@link IllegalStateException}.
  */
 public final class Templates {
 
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]*/[a-z][a-z0-9-]*(\\.[a-z0-9-]+)*");
 
-    /** Made with the first template: most scans render none, and making it takes a noticeable part of their time. */
+    /** Created lazily, because most scans render no template and creating it takes noticeable time. */
     private @Nullable Configuration configuration;
 
     private final Map<String, Template> parsed = new ConcurrentHashMap<>();
     private final ClassLoader loader;
     private final Map<String, OwnTemplates.Own> own;
 
-    /** @param loader finds {@code templates/} on its class path */
+    /**
+     * Uses only the built-in templates.
+     *
+     * @param loader finds {@code templates/} on its class path
+     */
     public Templates(ClassLoader loader) {
         this(loader, Optional.empty());
     }
 
     /**
-     * With a user's own templates: {@code DIRECTORY/sshd/root-login.conf.ftl} replaces the one that is built in. They
-     * are read now; {@link #verify} tells what is wrong in them.
+     * Also uses custom templates: {@code DIRECTORY/sshd/root-login.conf.ftl} overrides the built-in one. They are read
+     * immediately; {@link #verify} reports their errors.
      *
      * @param loader finds {@code templates/} on its class path
-     * @throws ProblemsException when a file cannot be read or is not a plain file inside the directory
+     * @throws ProblemsException if a file cannot be read or is not a regular file inside the directory
      */
     public Templates(ClassLoader loader, Optional<Path> directory) {
         this.loader = loader;
@@ -72,7 +76,7 @@ public final class Templates {
 
     private static Configuration strict() {
         Configuration configuration = new Configuration(Configuration.VERSION_2_3_34);
-        // Templates are handed over as text. Whatever asks for another one finds nothing.
+        // Templates are passed as text. Without a loader, one template cannot include another.
         configuration.setTemplateLoader(null);
         configuration.setTagSyntax(Configuration.ANGLE_BRACKET_TAG_SYNTAX);
         configuration.setInterpolationSyntax(Configuration.LEGACY_INTERPOLATION_SYNTAX);
@@ -90,13 +94,13 @@ public final class Templates {
     }
 
     /**
-     * The template's text for these values.
+     * Renders a template.
      *
-     * @param name below {@code templates/}, without {@code .ftl}
-     * @param model a record of integers, booleans, enumerations that are {@link holdfast.text.Labelled}, values that
-     *     are {@link holdfast.text.Printable}, and lists of those
-     * @throws ProblemsException for a mistake in a user's template, with file and line
-     * @throws IllegalStateException naming template, line and variable
+     * @param name the path below {@code templates/}, without {@code .ftl}
+     * @param model a record of integers, booleans, {@link holdfast.text.Labelled} enums,
+     *     {@link holdfast.text.Printable} values, and lists of these
+     * @throws ProblemsException for an error in a custom template, with file and line
+     * @throws IllegalStateException for an error in a built-in template, with template, line and variable
      */
     public String render(String name, Record model) {
         Map<String, Object> values = Values.of(name, model);
@@ -113,9 +117,9 @@ public final class Templates {
     }
 
     /**
-     * The template as it is written, the user's where there is one.
+     * Returns the source of a template, preferring a custom one.
      *
-     * @throws IllegalStateException when there is none of this name
+     * @throws IllegalStateException if the template does not exist
      */
     public String source(String name) {
         OwnTemplates.Own mine = own.get(name + ".ftl");
@@ -123,11 +127,11 @@ public final class Templates {
             return mine.source();
         }
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalStateException("no template can have the name " + name);
+            throw new IllegalStateException("invalid template name: " + name);
         }
         try (InputStream input = loader.getResourceAsStream("templates/" + name + ".ftl")) {
             if (input == null) {
-                throw new IllegalStateException("there is no template %s.ftl".formatted(name));
+                throw new IllegalStateException("template %s.ftl not found".formatted(name));
             }
             return new String(input.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -135,17 +139,17 @@ public final class Templates {
         }
     }
 
-    /** The user's file that replaces this template. */
+    /** Returns the custom file that overrides this template. */
     public Optional<Path> replacement(String name) {
         return Optional.ofNullable(own.get(name + ".ftl")).map(OwnTemplates.Own::file);
     }
 
     /**
-     * Finds every mistake in the user's own templates before a node is contacted: files that replace nothing, syntax,
-     * what is not allowed, and variables that are not there.
+     * Validates the custom templates before any node is contacted. Reports files that override nothing, syntax errors,
+     * forbidden constructs and undefined variables.
      *
-     * @param known all templates that there are
-     * @throws ProblemsException with all of them
+     * @param known all built-in templates
+     * @throws ProblemsException with all errors
      */
     public void verify(Collection<Snippet> known) {
         Problems problems = new Problems();
@@ -154,7 +158,7 @@ public final class Templates {
             if (!files.contains(file)) {
                 problems.add(
                         Where.in(mine.file().toString()),
-                        "replaces no template%s; 'holdfast templates' lists them"
+                        "does not match any built-in template%s; to list them, run 'holdfast templates'"
                                 .formatted(Problems.hint(file, files)));
             }
         });
@@ -165,7 +169,7 @@ public final class Templates {
         problems.throwIfAny();
     }
 
-    /** Everything that is wrong with a template, as far as it can be told without values. */
+    /** Returns all errors in a template that can be found without values. */
     List<Problem> mistakes(Snippet snippet) {
         Problems problems = new Problems();
         String name = snippet.name();
@@ -177,7 +181,7 @@ public final class Templates {
                 .filter(use -> !variables.contains(use.name()))
                 .forEach(use -> problems.add(
                         where(name, use.line(), use.column()),
-                        "there is no variable \"%s\"%s; 'holdfast templates %s' lists them"
+                        "undefined variable \"%s\"%s; to list the variables, run 'holdfast templates %s'"
                                 .formatted(use.name(), Problems.hint(use.name(), variables), name)));
         try {
             syntax(name);

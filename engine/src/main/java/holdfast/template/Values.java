@@ -14,26 +14,31 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The values of a model as FreeMarker gets them: numbers, booleans, validated texts and lists of those. */
+/** Converts a model to the values that FreeMarker receives: numbers, booleans, validated strings and lists of these. */
 final class Values {
 
-    /** Even a mistake in a type's validation may add neither a line nor a word. */
+    /** A second line of defense: even if a type's validation has a bug, a value cannot add a line or a word. */
     private static final Pattern ONE_WORD = Pattern.compile("[A-Za-z0-9_.:/%@+-]{1,300}");
 
-    /** The same for a text in double quotes, of which systemd makes one argument. */
+    /** Likewise for one systemd argument, which may be double-quoted. */
     private static final Pattern ONE_ARGUMENT = Pattern.compile(
             "[A-Za-z0-9_./:=,@+%-]{1,9000}|\"[^\"\\\\\\p{Cntrl}\u2028\u2029]*+(?:\\\\[\"\\\\][^\"\\\\\\p{Cntrl}\u2028\u2029]*+)*+\"");
 
-    /** A time as systemd.time(7) writes one. */
+    /** A calendar event as in systemd.time(7). */
     private static final Pattern ONE_TIME = Pattern.compile("[A-Za-z0-9*:/.,~_+ -]{1,200}");
 
-    /** A line of sshd_config(5) that names algorithms. */
+    /** An sshd_config(5) line that lists algorithms. */
     private static final Pattern ONE_SETTING =
             Pattern.compile("[A-Za-z]{1,40} -?[A-Za-z0-9@.+-]{1,64}(?:,[A-Za-z0-9@.+-]{1,64}){0,99}");
 
     private Values() {}
 
-    /** @throws IllegalStateException naming template and component, for a value that may not stand in a template */
+    /**
+     * Converts a model.
+     *
+     * @throws IllegalStateException if a value is not allowed in templates; the message names the template and
+     *     component
+     */
     static Map<String, Object> of(String template, Record model) {
         Map<String, Object> values = new LinkedHashMap<>();
         for (RecordComponent component : model.getClass().getRecordComponents()) {
@@ -46,7 +51,7 @@ final class Values {
     private static @Nullable Object valueOf(RecordComponent component, Record model) {
         try {
             Method accessor = component.getAccessor();
-            // Models are often records that only their check and this package know.
+            // Models are often non-public records of their check.
             accessor.setAccessible(true);
             return accessor.invoke(model);
         } catch (IllegalAccessException | InvocationTargetException e) {
@@ -82,16 +87,15 @@ final class Values {
 
     private static String word(String template, Class<?> model, String component, String text) {
         if (!ONE_WORD.matcher(text).matches()) {
-            throw new IllegalStateException(
-                    "template %s.ftl: the component %s of %s has a text that could add a line or a word"
-                            .formatted(template, component, model.getName()));
+            throw new IllegalStateException("template %s.ftl: component %s of %s could inject a line or a word"
+                    .formatted(template, component, model.getName()));
         }
         return text;
     }
 
     private static String event(String template, Class<?> model, String component, String text) {
         if (!ONE_TIME.matcher(text).matches()) {
-            throw new IllegalStateException("template %s.ftl: the component %s of %s has a text that is no time"
+            throw new IllegalStateException("template %s.ftl: component %s of %s is not a valid calendar event"
                     .formatted(template, component, model.getName()));
         }
         return text;
@@ -99,26 +103,23 @@ final class Values {
 
     private static String setting(String template, Class<?> model, String component, String text) {
         if (!ONE_SETTING.matcher(text).matches()) {
-            throw new IllegalStateException(
-                    "template %s.ftl: the component %s of %s has a text that is no list of algorithms"
-                            .formatted(template, component, model.getName()));
+            throw new IllegalStateException("template %s.ftl: component %s of %s is not a valid list of algorithms"
+                    .formatted(template, component, model.getName()));
         }
         return text;
     }
 
     private static String argument(String template, Class<?> model, String component, String text) {
         if (!ONE_ARGUMENT.matcher(text).matches()) {
-            throw new IllegalStateException(
-                    "template %s.ftl: the component %s of %s has a text that is not one argument"
-                            .formatted(template, component, model.getName()));
+            throw new IllegalStateException("template %s.ftl: component %s of %s is not a single argument"
+                    .formatted(template, component, model.getName()));
         }
         return text;
     }
 
     static IllegalStateException notAllowed(String template, Class<?> model, String component, String type) {
         return new IllegalStateException(
-                ("template %s.ftl: the component %s of %s is %s; a template takes numbers, booleans, enumerations with"
-                                + " a label, printable values, and lists of those")
+                ("template %s.ftl: component %s of %s is %s; templates accept only numbers, booleans, labeled enums, printable values, and lists of these")
                         .formatted(template, component, model.getName(), type));
     }
 }

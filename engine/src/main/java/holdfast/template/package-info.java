@@ -1,4 +1,4 @@
-/** Renders the text that can land on a node; the only user of FreeMarker. */
+/** Renders the text that is written to nodes. This is the only package that uses FreeMarker. */
 @NullMarked
 package holdfast.template;
 

@@ -6,17 +6,16 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A step of advice. Where it ends with a command, or with keys for a policy, those stand behind a colon, or alone, and can
- * be copied as they stand.
+ * One step of advice. A command or policy snippet comes last, after a colon or on its own, and can be copied as is.
  *
- * @param say what is to be done, or when; empty where the rest says it all
- * @param copy a command for a shell on the node, one of holdfast's own, or keys for a policy; empty where there is none
+ * @param say the instruction; empty if the command is self-explanatory
+ * @param copy a shell command for the node, a holdfast command or a policy snippet; empty if there is none
  */
 public record Advice(String say, String copy) {
 
     private static final Pattern POLICY = Pattern.compile("[a-z_]+: \\{[^{}]*}");
 
-    /** What advice tells people to start, by the names that a Proxmox VE node has. */
+    /** The programs that advice refers to, as named on a Proxmox VE node. */
     private static final Set<String> PROGRAMS = Set.of(
             "apt",
             "btrfs",
@@ -76,11 +75,11 @@ public record Advice(String say, String copy) {
 
     private static final Pattern QUOTED = Pattern.compile("'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"");
 
-    /** Words of a sentence: what has one of them among a command's is none that could be typed. */
+    /** Common English words. Text that contains one of them is a sentence, not a command. */
     private static final Set<String> PROSE =
             Set.of("on", "each", "it", "there", "and", "with", "which", "that", "them");
 
-    /** The step in its two parts. */
+    /** Splits a step into its two parts. */
     public static Advice of(String step) {
         for (int at = 0; at >= 0; at = after(step, at)) {
             String rest = step.substring(at);
@@ -96,14 +95,14 @@ public record Advice(String say, String copy) {
         return colon < 0 ? -1 : colon + 2;
     }
 
-    /** Whether each of its commands starts a program that is known; a comma outside of quotes belongs to a sentence. */
+    /** Whether every command in the text starts a known program. An unquoted comma indicates a sentence. */
     private static boolean isCommand(String text) {
         List<String> parts = parts(text);
         return !parts.isEmpty() && parts.stream().allMatch(Advice::startsProgram);
     }
 
     private static boolean startsProgram(String part) {
-        // What stands in quotes is a value, whatever it says.
+        // Quoted text is a value, regardless of its content.
         String bare = QUOTED.matcher(part).replaceAll("x");
         List<String> words = List.of(bare.replaceFirst("^[{(!\\s]+", "").split("[\\s)]+"));
         String first = words.get(0);
@@ -112,7 +111,7 @@ public record Advice(String say, String copy) {
                 || (PROGRAMS.contains(first) && words.stream().noneMatch(PROSE::contains));
     }
 
-    /** The simple commands between {@code ;}, {@code &&} and their kin; none for what is a sentence. */
+    /** Splits the text into simple commands at {@code ;}, {@code &&} and similar operators; empty for a sentence. */
     private static List<String> parts(String text) {
         List<String> parts = new ArrayList<>();
         StringBuilder part = new StringBuilder();

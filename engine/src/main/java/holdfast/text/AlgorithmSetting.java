@@ -3,11 +3,12 @@ package holdfast.text;
 import java.util.List;
 
 /**
- * A line of sshd_config(5) about algorithms.
+ * An algorithm line in sshd_config(5).
  *
- * @param keyword as in {@code Ciphers}
+ * @param keyword for example {@code Ciphers}
  * @param names the algorithms
- * @param isWithout whether they are taken out of sshd's own list, which later releases make better; else they are the list
+ * @param isWithout whether the algorithms are removed from sshd's default list, which improves with new releases,
+ *     rather than replacing it
  */
 public record AlgorithmSetting(String keyword, List<String> names, boolean isWithout) implements Printable {
 
@@ -16,7 +17,7 @@ public record AlgorithmSetting(String keyword, List<String> names, boolean isWit
         if (!keyword.matches("[A-Za-z]{4,40}")
                 || names.isEmpty()
                 || !names.stream().allMatch(name -> name.matches("[A-Za-z0-9][A-Za-z0-9@.+-]{0,63}"))) {
-            throw new IllegalArgumentException("not a list of algorithms: %s %s".formatted(keyword, names));
+            throw new IllegalArgumentException("not a valid list of algorithms: %s %s".formatted(keyword, names));
         }
     }
 

@@ -4,20 +4,24 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A directory that copies go to: on the node itself, or on a machine that it reaches by SSH. Nothing in it means anything to a
- * shell or to systemd.
+ * The destination directory for backups, on the node or on a machine that it reaches over SSH. It contains no
+ * characters that are special to a shell or systemd.
  *
- * @param text {@code /mnt/pve/nas/holdfast}, or {@code root@backup.example.com:/srv/pve}
+ * @param text for example {@code /mnt/pve/nas/holdfast} or {@code root@backup.example.com:/srv/pve}
  */
 public record BackupTarget(String text) implements Printable {
 
     private static final Pattern LOGIN = Pattern.compile("(?:(?<user>[^@:/]+)@)?(?<host>[^@:/]+):(?<path>/.*)");
     private static final Pattern PATH = Pattern.compile("(?:/(?!\\.\\.?(?:/|$))[A-Za-z0-9_.@+-]+)+");
 
-    /** @throws IllegalArgumentException for anything else, such as a relative path or one with blanks */
+    /**
+     * Validates the destination.
+     *
+     * @throws IllegalArgumentException if it is invalid, such as a relative path or one with spaces
+     */
     public BackupTarget {
         if (!isValid(text)) {
-            throw new IllegalArgumentException("not a directory that copies can go to: " + Clean.line(text, 100));
+            throw new IllegalArgumentException("not a valid backup destination: " + Clean.line(text, 100));
         }
     }
 
@@ -40,7 +44,7 @@ public record BackupTarget(String text) implements Printable {
         return text.length() <= 250 && PATH.matcher(text).matches();
     }
 
-    /** Whether it lies on another machine. */
+    /** Whether the directory is on another machine. */
     public boolean isRemote() {
         return !text.startsWith("/");
     }

@@ -11,32 +11,36 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A network such as {@code 10.1.0.0/16} or {@code 2001:db8::/32}, with host bits zero; a bare address is
- * a network of one.
+ * A network such as {@code 10.1.0.0/16} or {@code 2001:db8::/32}, with no host bits set. A bare address is a
+ * single-address network.
  *
- * @param address the network's first address, without zone
+ * @param address the network's first address, without a zone
  * @param prefix 0 to 32 for IPv4, 0 to 128 for IPv6
  */
 public record Cidr(InetAddress address, int prefix) implements Printable {
 
-    /** @throws IllegalArgumentException for a prefix that the address cannot have */
+    /**
+     * Validates the prefix.
+     *
+     * @throws IllegalArgumentException if it is out of range for the address
+     */
     public Cidr {
         if (prefix < 0 || prefix > address.getAddress().length * 8) {
-            throw new IllegalArgumentException("an address cannot have the prefix " + prefix);
+            throw new IllegalArgumentException("invalid prefix length " + prefix);
         }
     }
 
-    /** Java would take what begins with a dot for a name, and ask a server for it. */
+    /** Java would treat text that starts with a dot as a host name and look it up in DNS. */
     private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F:][0-9a-fA-F:.]{1,44}");
 
-    /** Empty when {@code text} is not an address or network, or has host bits set. Never resolves names. */
+    /** Parses an address or network without resolving names; empty if {@code text} is invalid or has host bits set. */
     public static Optional<Cidr> parse(String text) {
         return Optional.of(text.split("/", -1)[0])
                 .flatMap(Cidr::address)
                 .flatMap(address -> enclosing(text).filter(cidr -> cidr.address.equals(address)));
     }
 
-    /** As {@link #parse}, but host bits are cleared instead of refused. */
+    /** Like {@link #parse}, but clears host bits instead of rejecting them. */
     public static Optional<Cidr> enclosing(String text) {
         String[] parts = text.split("/", -1);
         if (parts.length > 2 || (parts.length == 2 && !isSmallNumber(parts[1]))) {
@@ -61,7 +65,7 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
         }
     }
 
-    /** An IP address literal, without brackets and zone; never asks a name server. */
+    /** Parses an IP address literal without brackets or zone. Never queries DNS. */
     public static Optional<InetAddress> address(String text) {
         try {
             if (text.indexOf(':') < 0) {
@@ -74,7 +78,7 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
         }
     }
 
-    /** Not by Java, which would take 999.1.1.1 for a name, and ask a server for it. */
+    /** Parses IPv4 manually, because Java would treat 999.1.1.1 as a host name and look it up in DNS. */
     private static Optional<InetAddress> ipv4(String text) throws UnknownHostException {
         String[] parts = text.split("\\.", 5);
         if (parts.length != 4) {
@@ -91,7 +95,7 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
         return Optional.of(InetAddress.getByAddress(bytes));
     }
 
-    /** One to three digits. */
+    /** Whether the text has one to three digits. */
     private static boolean isSmallNumber(String text) {
         boolean fits = !text.isEmpty() && text.length() <= 3;
         for (int i = 0; fits && i < text.length(); i++) {
@@ -100,7 +104,7 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
         return fits;
     }
 
-    /** Whether {@code candidate} lies in this network; never across address families. */
+    /** Whether {@code candidate} is in this network; false across address families. */
     public boolean contains(InetAddress candidate) {
         byte[] mine = address.getAddress();
         byte[] theirs = candidate.getAddress();
@@ -111,24 +115,24 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
         return new BigInteger(1, mine).shiftRight(shift).equals(new BigInteger(1, theirs).shiftRight(shift));
     }
 
-    /** Whether all of {@code other} lies in this network; never across address families. */
+    /** Whether {@code other} is entirely within this network; false across address families. */
     public boolean covers(Cidr other) {
         return prefix <= other.prefix && contains(other.address);
     }
 
-    /** Whether the two have an address in common: one of them covers the other then. */
+    /** Whether the networks share an address, which means that one covers the other. */
     public boolean overlaps(Cidr other) {
         return covers(other) || other.covers(this);
     }
 
-    /** Whether there is nobody in it but the node itself. */
+    /** Whether this is a loopback network. */
     public boolean isLoopback() {
         return address.isLoopbackAddress();
     }
 
     /**
-     * The addresses from {@code low} to {@code high} as the fewest networks that make them up, in their order;
-     * empty when they are not two addresses of one family, or in the wrong order.
+     * Returns the smallest ordered list of networks that covers {@code low} to {@code high}; empty if they are not
+     * addresses of the same family in ascending order.
      */
     public static Optional<List<Cidr>> range(String low, String high) {
         Optional<InetAddress> from = address(low);
@@ -171,7 +175,7 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
         }
     }
 
-    /** As people write it: a bare address for a network of one, IPv6 shortened (RFC 5952). */
+    /** Returns the conventional notation: no prefix for a single address, and shortened IPv6 (RFC 5952). */
     public String shortest() {
         int bits = address.getAddress().length * 8;
         String text = isIpv6() ? shortIpv6(address.getHostAddress().split(":")) : address.getHostAddress();
@@ -198,7 +202,7 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
                         + String.join(":", all.subList(start + longest, all.size()));
     }
 
-    /** An address that a host of this network could have: the first one after the network's own, or the only one. */
+    /** Returns an example host address: the first after the network address, or the only one. */
     public String sample() {
         byte[] bytes = address.getAddress();
         if (prefix < bytes.length * 8) {
@@ -219,7 +223,7 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
         return address instanceof Inet4Address;
     }
 
-    /** A bare address for a network of one, else with the prefix; IPv6 in the short form of RFC 5952. */
+    /** Returns the address with its prefix, or without for a single address. IPv6 uses the short form of RFC 5952. */
     @Override
     public String text() {
         byte[] bytes = address.getAddress();
@@ -227,7 +231,7 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
         return prefix == bytes.length * 8 ? bare : bare + "/" + prefix;
     }
 
-    /** The longest run of at least two zero groups becomes {@code ::}, the first one of equals. */
+    /** Replaces the longest run of at least two zero groups with {@code ::}. The first run wins a tie. */
     private static String shortened(byte[] bytes) {
         int bestStart = -1;
         int bestLength = 1;

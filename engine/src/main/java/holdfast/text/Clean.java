@@ -1,27 +1,27 @@
 package holdfast.text;
 
 /**
- * Makes text from a node safe to show. Nodes are not trusted: what they print may move the cursor,
- * retitle the terminal or reverse the reading direction (CVE-2021-42574 style).
+ * Sanitizes text from a node for display. Nodes are untrusted: their output could move the cursor, change the terminal
+ * title or reverse the text direction (as in CVE-2021-42574).
  */
 public final class Clean {
 
-    /** Latin, Greek, Cyrillic and Armenian letters stand before Hebrew, and join nothing. */
+    /** Latin, Greek, Cyrillic and Armenian precede Hebrew in Unicode and do not use joiners. */
     private static final int FIRST_JOINED = 0x590;
 
     private Clean() {}
 
-    /** On one line: control and formatting characters become visible escapes such as {@code \x1b}. */
+    /** Sanitizes text to one line. Control and formatting characters become visible escapes such as {@code \x1b}. */
     public static String line(String text) {
         return clean(text, false);
     }
 
-    /** On several lines: as {@link #line}, but line feeds and tabs stay. */
+    /** Like {@link #line}, but preserves newlines and tabs. */
     public static String block(String text) {
         return clean(text, true);
     }
 
-    /** As {@link #line}, and at most {@code limit} characters, the cut marked by an ellipsis. */
+    /** Like {@link #line}, truncated to {@code limit} characters with an ellipsis. */
     public static String line(String text, int limit) {
         String cleaned = line(text.length() > 4 * limit ? text.substring(0, 4 * limit) : text);
         if (cleaned.length() <= limit) {
@@ -62,8 +62,8 @@ public final class Clean {
     }
 
     /**
-     * Whether a zero-width joiner or non-joiner stands where spelling wants it: in Persian and Hindi words, and in emoji.
-     * Between other letters it would only make two names look like one.
+     * Whether a zero-width joiner or non-joiner is needed here, as in Persian, Hindi and emoji. Between other letters
+     * it would only make different names look identical.
      */
     private static boolean isSpelling(String text, int at) {
         char joiner = text.charAt(at);

@@ -12,7 +12,7 @@ import java.util.HexFormat;
 /** SHA-256 (FIPS 180-4) as 64 lower-case hexadecimal digits. */
 public final class Digests {
 
-    /** To copy one takes a fraction of looking for its provider, which a scan would do a hundred times for each node. */
+    /** Cloning is much faster than a provider lookup, which a scan would do about a hundred times per node. */
     private static final MessageDigest UNUSED = lookedUp();
 
     private Digests() {}
@@ -21,11 +21,11 @@ public final class Digests {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 
-    /** One that is to be fed. */
+    /** Returns a new, empty message digest. */
     public static MessageDigest newSha256() {
         try {
             return (MessageDigest) UNUSED.clone();
@@ -34,19 +34,19 @@ public final class Digests {
         }
     }
 
-    /** Of a text in UTF-8. */
+    /** Returns the digest of a string's UTF-8 bytes. */
     public static String sha256(String text) {
         return sha256(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Of what a stream has left. */
+    /** Returns the digest of the rest of a stream. */
     public static String sha256(InputStream bytes) throws IOException {
         MessageDigest digest = newSha256();
         bytes.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    /** Of bytes. */
+    /** Returns the digest of the bytes. */
     public static String sha256(byte[] bytes) {
         return HexFormat.of().formatHex(newSha256().digest(bytes));
     }

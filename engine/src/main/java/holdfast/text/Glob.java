@@ -1,11 +1,14 @@
 package holdfast.text;
 
-/** Names with {@code *} and {@code ?} as in a shell; everything else means itself. */
+/** Matches names against shell-style {@code *} and {@code ?} wildcards. All other characters are literal. */
 public final class Glob {
 
     private Glob() {}
 
-    /** Whether the glob means the whole name. No regular expression: a node chooses some globs, and could keep one busy for hours. */
+    /**
+     * Whether the glob matches the entire name. This avoids regular expressions, because some globs come from nodes and
+     * could cause catastrophic backtracking.
+     */
     public static boolean matches(String glob, String name) {
         int inName = 0;
         int inGlob = 0;

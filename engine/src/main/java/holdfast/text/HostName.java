@@ -1,16 +1,20 @@
 package holdfast.text;
 
 /**
- * A host name or IP address that may stand in a configuration file.
+ * A host name or IP address that is safe to write to a configuration file.
  *
- * @param text as {@link Names#isHost} accepts it
+ * @param text a value that {@link Names#isHost} accepts
  */
 public record HostName(String text) implements Printable {
 
-    /** @throws IllegalArgumentException for anything that is no host name and no IP address */
+    /**
+     * Validates the text.
+     *
+     * @throws IllegalArgumentException if it is not a host name or IP address
+     */
     public HostName {
         if (!Names.isHost(text)) {
-            throw new IllegalArgumentException("not a host name or IP address: " + Clean.line(text, 100));
+            throw new IllegalArgumentException("not a valid host name or IP address: " + Clean.line(text, 100));
         }
     }
 

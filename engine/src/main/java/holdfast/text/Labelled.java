@@ -1,8 +1,8 @@
 package holdfast.text;
 
-/** An enumeration whose constants have a spelling for people and configuration files. */
+/** An enum whose constants have a label for display and for configuration files. */
 public interface Labelled {
 
-    /** The constant as the policy and configuration files spell it. */
+    /** Returns the value used in the policy and in configuration files. */
     String label();
 }

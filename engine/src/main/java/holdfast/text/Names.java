@@ -2,7 +2,7 @@ package holdfast.text;
 
 import java.util.regex.Pattern;
 
-/** The names that may reach ssh, a shell or a configuration file; everything else is refused where it is written. */
+/** Validates names that are passed to ssh, a shell or a configuration file. Invalid names are rejected at input. */
 public final class Names {
 
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9_.-]{0,252})");
@@ -16,7 +16,7 @@ public final class Names {
 
     private Names() {}
 
-    /** A host name, an alias of the ssh configuration, or an IP address without brackets. */
+    /** Whether the text is a host name, an ssh configuration alias or an IP address without brackets. */
     public static boolean isHost(String text) {
         return isIpv6(text)
                 || (HOST.matcher(text).matches()
@@ -25,22 +25,25 @@ public final class Names {
                                 || IPV4.matcher(text).matches()));
     }
 
-    /** Something that can only be meant as an IPv6 address, perhaps with a zone. */
+    /** Whether the text looks like an IPv6 address, optionally with a zone. */
     public static boolean isIpv6(String text) {
         return text.length() <= 100 && IPV6.matcher(text).matches();
     }
 
-    /** A name to log in with, which a directory service may have given ({@code ops@example.com}). */
+    /** Whether the text is a login name, including directory service names such as {@code ops@example.com}. */
     public static boolean isLogin(String text) {
         return LOGIN.matcher(text).matches();
     }
 
-    /** The name of a Proxmox VE node: a host name without dots (pve-cluster, {@code PVE::INotify::nodename}). */
+    /**
+     * Whether the text is a Proxmox VE node name: a host name without dots (pve-cluster,
+     * {@code PVE::INotify::nodename}).
+     */
     public static boolean isNodeName(String text) {
         return NODE.matcher(text).matches();
     }
 
-    /** A name in {@code /etc/passwd}, as Debian's adduser accepts it. */
+    /** Whether the text is a local user name that Debian's adduser accepts. */
     public static boolean isLinuxUser(String text) {
         return LINUX_USER.matcher(text).matches();
     }

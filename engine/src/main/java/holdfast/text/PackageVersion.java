@@ -2,10 +2,10 @@ package holdfast.text;
 
 import java.util.Comparator;
 
-/** Debian's order of versions (deb-version(7)), by which kernels are sorted, too. */
+/** Debian version ordering (deb-version(7)), also used for kernels. */
 public final class PackageVersion {
 
-    /** Older ones first. */
+    /** Oldest first. */
     public static final Comparator<String> ORDER = PackageVersion::compare;
 
     private PackageVersion() {}
@@ -30,7 +30,7 @@ public final class PackageVersion {
         return hyphen < 0 ? version.length() : hyphen;
     }
 
-    /** What is no digit by its characters, then digits by their number, in turn. */
+    /** Compares alternating runs of non-digits, by character, and digits, by value. */
     private static int parts(String one, String other) {
         int i = 0;
         int j = 0;
@@ -73,7 +73,7 @@ public final class PackageVersion {
         return at < text.length() && !isDigit(text, at);
     }
 
-    /** A tilde sorts before the end, letters before everything else. */
+    /** A tilde sorts before the end of the string, and letters sort before other characters. */
     private static int rank(String text, int at) {
         if (!isOther(text, at)) {
             return 0;

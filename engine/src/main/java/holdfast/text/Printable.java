@@ -1,11 +1,11 @@
 package holdfast.text;
 
 /**
- * A value that may stand in a configuration file: its text was validated when it was made, and cannot hold a line
- * break, a comment or a second directive. Only types that refuse everything else in their constructor implement it.
+ * A value that is safe to write to a configuration file: it cannot contain a line break, a comment or a second
+ * directive. Implementations must validate this in their constructor.
  */
 public interface Printable {
 
-    /** The value as a configuration file spells it. */
+    /** Returns the value as written in a configuration file. */
     String text();
 }

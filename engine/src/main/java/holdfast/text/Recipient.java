@@ -6,16 +6,21 @@ import java.util.regex.Pattern;
 /**
  * A public key that a file is encrypted to.
  *
- * @param text a recipient of age, {@code age1…}, or the fingerprint of a key of gpg
+ * @param text an age recipient ({@code age1…}) or a GPG key fingerprint
  */
 public record Recipient(String text) implements Printable {
 
     private static final Pattern RIGHT = Pattern.compile("age1[a-z0-9]{20,200}|[0-9A-F]{40}");
 
-    /** @throws IllegalArgumentException for anything else */
+    /**
+     * Validates the text.
+     *
+     * @throws IllegalArgumentException if it is neither
+     */
     public Recipient {
         if (!RIGHT.matcher(text).matches()) {
-            throw new IllegalArgumentException("not a public key of age or gpg: " + Clean.line(text, 100));
+            throw new IllegalArgumentException(
+                    "not a valid age public key or GPG key fingerprint: " + Clean.line(text, 100));
         }
     }
 
@@ -23,7 +28,7 @@ public record Recipient(String text) implements Printable {
         return RIGHT.matcher(text).matches() ? Optional.of(new Recipient(text)) : Optional.empty();
     }
 
-    /** Whether age opens what is encrypted to it, and not gpg. */
+    /** Whether this is an age key rather than a GPG key. */
     public boolean isOfAge() {
         return text.startsWith("age1");
     }

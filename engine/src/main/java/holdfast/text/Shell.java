@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Quotes values for a POSIX shell. Every value that did not come from this program's own text passes
- * here before it becomes part of a command.
+ * Quotes values for a POSIX shell. Every value that is not a literal in this program must be quoted here before it
+ * becomes part of a command.
  */
 public final class Shell {
 
@@ -18,26 +18,26 @@ public final class Shell {
     private Shell() {}
 
     /**
-     * One shell word that means exactly {@code value}: POSIX 2.2.2, single quotes take everything
-     * literally except the single quote itself.
+     * Returns {@code value} as one shell word. Single quotes preserve every character except the single quote itself
+     * (POSIX 2.2.2).
      *
-     * @throws IllegalArgumentException for a NUL character, which no shell word can hold
+     * @throws IllegalArgumentException if the value contains a NUL character
      */
     public static String quote(String value) {
         if (value.indexOf('\0') >= 0) {
-            throw new IllegalArgumentException("a shell word cannot hold a NUL character");
+            throw new IllegalArgumentException("a shell word cannot contain a NUL character");
         }
         return "'" + value.replace("'", "'\\''") + "'";
     }
 
-    /** The same as a person types it: in quotes only where they are needed. */
+    /** Like {@link #quote}, but adds quotes only if they are needed. */
     public static String word(String value) {
         return PLAIN.matcher(value).matches() ? value : quote(value);
     }
 
     /**
-     * Text for between single quotes, in which the shell makes what no screen shows. UTF-8 that is taken for Latin-1 has such
-     * characters for letters such as ß and à.
+     * Replaces non-printing characters in single-quoted text with printf escapes. They occur when UTF-8 letters such as
+     * ß and à are decoded as Latin-1.
      */
     public static String visible(String quoted) {
         return UNSEEN.matcher(quoted).replaceAll(found -> {
@@ -50,10 +50,10 @@ public final class Shell {
     }
 
     /**
-     * One shell word of the bytes that {@code value} has in Latin-1, which is how Proxmox VE writes names; in UTF-8 where it
-     * has none there.
+     * Returns {@code value} as one shell word in Latin-1, which Proxmox VE uses for names, or in UTF-8 if Latin-1
+     * cannot represent it.
      *
-     * @throws IllegalArgumentException for a NUL character, which no shell word can hold
+     * @throws IllegalArgumentException if the value contains a NUL character
      */
     public static String quoteLatin1(String value) {
         return value.chars().anyMatch(character -> character > 0xff)

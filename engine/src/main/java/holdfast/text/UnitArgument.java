@@ -6,26 +6,28 @@ import java.util.regex.Pattern;
 /**
  * One argument of a command in a systemd unit (systemd.service(5), COMMAND LINES; systemd.syntax(7), QUOTING).
  *
- * @param before what stands before the path of a credential, such as {@code webhook=@}; the whole argument as the program
- *     gets it where it is no such path
- * @param credential the id of a credential of the service, which systemd puts the path of behind {@code before}; empty for
- *     an argument that is taken literally
+ * @param before the prefix before a credential's path, such as {@code webhook=@}, or the entire argument if there is no
+ *     credential
+ * @param credential the id of a service credential, whose path systemd appends to {@code before}; empty for a literal
+ *     argument
  */
 public record UnitArgument(String before, Optional<String> credential) {
 
-    /** The longest argument in characters; a unit's line may have a mebibyte. */
+    /** The maximum argument length in characters. A line in a unit can be up to 1 MiB. */
     private static final int LONGEST = 1024;
 
     private static final Pattern CREDENTIAL = Pattern.compile("[a-z0-9][a-z0-9._-]{0,60}");
 
     /**
-     * @throws IllegalArgumentException for control characters, for a lone semicolon, which ends a command, and for what
-     *     cannot be the id of a credential
+     * Validates the argument.
+     *
+     * @throws IllegalArgumentException for control characters, a lone semicolon (which ends a command) or an invalid
+     *     credential id
      */
     public UnitArgument {
         if (credential.isPresent() && !CREDENTIAL.matcher(credential.get()).matches()) {
             throw new IllegalArgumentException(
-                    "a credential is called by lower-case letters, digits, dots, hyphens; not '%s'"
+                    "invalid credential name '%s': use lower-case letters, digits, dots and hyphens"
                             .formatted(Clean.line(credential.get(), 80)));
         }
         if (before.length() > LONGEST
@@ -35,7 +37,7 @@ public record UnitArgument(String before, Optional<String> credential) {
                                 || Character.getType(point) == Character.LINE_SEPARATOR
                                 || Character.getType(point) == Character.PARAGRAPH_SEPARATOR)) {
             throw new IllegalArgumentException(
-                    "an argument of a scheduled command has a line break or another control character, or is too long: "
+                    "an argument of the scheduled command is too long or contains a control character such as a line break: "
                             + Clean.line(before, 80));
         }
         if (before.equals(";") && credential.isEmpty()) {
@@ -43,19 +45,19 @@ public record UnitArgument(String before, Optional<String> credential) {
         }
     }
 
-    /** An argument that is taken literally. */
+    /** Creates a literal argument. */
     public UnitArgument(String value) {
         this(value, Optional.empty());
     }
 
-    /** The same as a person wrote it, with {@code %d/} for the directory of credentials. */
+    /** Returns the argument as the user wrote it, with {@code %d/} for the credentials directory. */
     public String written() {
         return before + credential.map(id -> "%d/" + id).orElse("");
     }
 
     /**
-     * In double quotes where it needs them. No variable is expanded and no specifier but the {@code %d} of a credential's
-     * path (systemd.unit(5), SPECIFIERS).
+     * Returns the argument escaped and, if needed, double-quoted. systemd expands no variables or specifiers in it
+     * except the {@code %d} of a credential's path (systemd.unit(5), SPECIFIERS).
      */
     public String text() {
         String escaped = before.replace("\\", "\\\\")

@@ -1,17 +1,21 @@
 package holdfast.text;
 
 /**
- * A local user that may stand in a configuration file. Names of directory services are refused: sshd takes
- * {@code user@host} for a pattern.
+ * A local user name that is safe to write to a configuration file. Directory service names are rejected, because sshd
+ * treats {@code user@host} as a pattern.
  *
- * @param text as {@link Names#isLinuxUser} accepts it
+ * @param text a value that {@link Names#isLinuxUser} accepts
  */
 public record UserName(String text) implements Printable {
 
-    /** @throws IllegalArgumentException for anything that adduser would refuse */
+    /**
+     * Validates the name.
+     *
+     * @throws IllegalArgumentException if adduser would reject it
+     */
     public UserName {
         if (!Names.isLinuxUser(text)) {
-            throw new IllegalArgumentException("not the name of a Linux user: " + Clean.line(text, 100));
+            throw new IllegalArgumentException("not a valid Linux user name: " + Clean.line(text, 100));
         }
     }
 

@@ -1,4 +1,4 @@
-/** Quoting for the shell, cleaning for the screen: every value passes here once. */
+/** Text utilities, including shell quoting and sanitizing for display. */
 @NullMarked
 package holdfast.text;
 

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Characters that look like a space or a quote and are none. Web pages, chats and word processors put them into text that
- * is copied; YAML and INI take them for a part of the word beside them.
+ * Detects characters that only look like a space or a quote. Web pages, chat apps and word processors add them to
+ * copied text, and YAML and INI parsers treat them as part of the adjacent word.
  */
 public final class Confusables {
 
@@ -29,16 +29,16 @@ public final class Confusables {
     /**
      * One such character in a line.
      *
-     * @param column from 0
+     * @param column starting at 0
      */
     public record Found(int column, String message) {}
 
-    /** What separates nothing in a line of YAML, though it seems to. */
+    /** Finds a look-alike space where a YAML line needs a separator. */
     static Optional<Found> inYaml(String line) {
         return hasBlank(line) ? found(IN_YAML.matcher(unquoted(line)), "YAML") : Optional.empty();
     }
 
-    /** What separates nothing in a line of an INI inventory, though it seems to. */
+    /** Finds a look-alike space where a line of an INI inventory needs a separator. */
     public static Optional<Found> inIni(String line) {
         return hasBlank(line) ? found(IN_INI.matcher(unquoted(line)), "an INI file") : Optional.empty();
     }
@@ -52,14 +52,14 @@ public final class Confusables {
             if (matcher.namedGroups().containsKey(group) && matcher.start(group) >= 0) {
                 return Optional.of(new Found(
                         matcher.start(group),
-                        "%s %s (copied from a web page?): %s wants an ordinary one"
+                        "%s %s (copied from a web page?): %s requires a regular space"
                                 .formatted(named(matcher.group(group).codePointAt(0)), place.words, where)));
             }
         }
         return Optional.empty();
     }
 
-    /** Where it stands, by the name of the group that found it. */
+    /** The position of the character, named after the regex group that matched. */
     private enum Place {
         START("at the start of the line"),
         COLON("after the colon"),
@@ -80,7 +80,7 @@ public final class Confusables {
         return ("aeiou".indexOf(name.charAt(0)) < 0 ? "a " : "an ") + name;
     }
 
-    /** The line without its comment and with its quoted parts blotted out, so that columns stay. */
+    /** Removes the comment and masks quoted text, preserving column positions. */
     private static String unquoted(String line) {
         StringBuilder out = new StringBuilder(line);
         char quote = 0;
@@ -104,29 +104,32 @@ public final class Confusables {
         return out.toString();
     }
 
-    /** A typographic quote that stands where a plain one would hold a value together. */
+    /** Finds a typographic quote at the start of a value. */
     static Optional<Found> quote(String line) {
         Matcher opened = OPENED.matcher(unquoted(line));
         return opened.find()
-                ? Optional.of(
-                        new Found(opened.start(1), "the quote " + opened.group(1) + " quotes nothing: write \" or '"))
+                ? Optional.of(new Found(
+                        opened.start(1),
+                        "the typographic quote " + opened.group(1) + " does not start a string: use \" or '"))
                 : Optional.empty();
     }
 
-    /** What is wrong with a word whose value begins with a typographic quote and ends before the closing one. */
+    /** Returns the error for a value that starts with a typographic quote but ends before the closing one. */
     public static Optional<String> leftOpen(String word) {
         Matcher open = LEFT_OPEN.matcher(word);
         return open.find()
-                ? Optional.of("the quote " + open.group(1) + " holds no words together: write \" or '")
+                ? Optional.of("the typographic quote " + open.group(1) + " does not group words: use \" or '")
                 : Optional.empty();
     }
 
-    /** A remark for behind a wrong value that stands in typographic quotes; empty for any other. */
+    /** Returns a hint to append if an invalid value is in typographic quotes; otherwise an empty string. */
     public static String remark(String value) {
-        return value.matches(QUOTE + ".*") ? ": the quote " + value.charAt(0) + " quotes nothing, write \" or '" : "";
+        return value.matches(QUOTE + ".*")
+                ? ": the typographic quote " + value.charAt(0) + " is part of the value; use \" or '"
+                : "";
     }
 
-    /** Without blanks at the ends, of whichever kind. */
+    /** Strips leading and trailing whitespace of any kind. */
     static String strip(String text) {
         int from = 0;
         int to = text.length();
@@ -139,7 +142,7 @@ public final class Confusables {
         return text.substring(from, to);
     }
 
-    /** Whether there is any character that only looks like a space. */
+    /** Whether the text contains a look-alike space. */
     static boolean hasBlank(String text) {
         return text.chars().anyMatch(character -> character > 0x7f && isBlank((char) character));
     }

@@ -37,7 +37,7 @@ public final class Json {
         this.problems = problems;
     }
 
-    /** The document's value, or empty with at least one problem added. */
+    /** Returns the document's value, or empty after adding at least one problem. */
     public static Optional<Value> read(String file, String text, Problems problems) {
         return new Json(file, problems).document(text);
     }
@@ -46,12 +46,13 @@ public final class Json {
         int before = problems.size();
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             if (parser.nextToken() == null) {
-                problems.add(Where.in(file), "empty: a JSON object is expected");
+                problems.add(Where.in(file), "the document is empty; expected a JSON object");
                 return Optional.empty();
             }
             Value value = value(parser);
             if (parser.nextToken() != null) {
-                problems.add(where(parser.currentTokenLocation()), "text after the end of the JSON document");
+                problems.add(
+                        where(parser.currentTokenLocation()), "unexpected text after the end of the JSON document");
             }
             return problems.size() == before ? Optional.of(value) : Optional.empty();
         } catch (JacksonException e) {
@@ -71,7 +72,7 @@ public final class Json {
                     String key = parser.currentName();
                     parser.nextToken();
                     if (entries.put(key, new Entry(keyWhere, value(parser))) != null) {
-                        problems.add(keyWhere, "the key \"" + key + "\" stands here twice");
+                        problems.add(keyWhere, "duplicate key \"" + key + "\"");
                     }
                 }
                 yield new Mapping(where, entries);

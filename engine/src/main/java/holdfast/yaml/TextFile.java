@@ -17,14 +17,14 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Reads a file of text that a person wrote: never more than the limit, never a device. It is UTF-8, or UTF-16 where a
- * byte-order mark says so; the mark is dropped, and each line ends with a line feed.
+ * Reads a user-supplied text file of limited size, never a device. The encoding is UTF-8, or UTF-16 if there is a byte
+ * order mark. The mark is removed and line endings are normalized to LF.
  */
 public final class TextFile {
 
     private TextFile() {}
 
-    /** The file's text, or empty with a problem added. */
+    /** Returns the file's text, or empty after adding a problem. */
     public static Optional<String> read(Path file, Problems problems) {
         Where where = Where.in(file.toString());
         try {
@@ -37,21 +37,21 @@ public final class TextFile {
                 bytes = in.readNBytes(Yaml.MAX_LENGTH + 1);
             }
             if (bytes.length > Yaml.MAX_LENGTH) {
-                problems.add(where, "larger than " + Yaml.MAX_LENGTH + " bytes: split it");
+                problems.add(where, "larger than " + Yaml.MAX_LENGTH + " bytes: split the file");
                 return Optional.empty();
             }
             return decode(bytes, file.toString(), problems);
         } catch (NoSuchFileException e) {
             problems.add(where, "no such file");
         } catch (AccessDeniedException e) {
-            problems.add(where, "permission denied: make it readable");
+            problems.add(where, "permission denied: make the file readable");
         } catch (IOException e) {
             problems.add(where, "cannot be read: " + e.getMessage());
         }
         return Optional.empty();
     }
 
-    /** Bytes as {@link #read} takes them. */
+    /** Decodes bytes as {@link #read} does. */
     public static Optional<String> decode(byte[] bytes, String file, Problems problems) {
         int first = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
         Charset charset = first == 0xfffe || first == 0xfeff ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
@@ -63,34 +63,34 @@ public final class TextFile {
         if (nul >= 0) {
             problems.add(
                     end(file, text.substring(0, nul)),
-                    "a NUL byte: this is no text, or UTF-16 without its mark; save it as UTF-8");
+                    "unexpected NUL byte (a binary file, or UTF-16 without a byte order mark); save the file as UTF-8");
             return Optional.empty();
         }
         if (result.isError()) {
             problems.add(
                     end(file, text),
                     charset.equals(StandardCharsets.UTF_8)
-                            ? "not UTF-8: the byte %02x begins no character (Latin-1 or Windows-1252?); save it as UTF-8"
+                            ? "invalid UTF-8 at byte value %02x (Latin-1 or Windows-1252?); save the file as UTF-8"
                                     .formatted(in.get(in.position()))
-                            : "broken UTF-16, or no text: save it as UTF-8");
+                            : "invalid UTF-16, or a binary file; save the file as UTF-8");
             return Optional.empty();
         }
         return Optional.of(text.startsWith("\uFEFF") ? text.substring(1) : text);
     }
 
-    /** The place behind a file's first characters. */
+    /** Returns the location just after the given start of a file. */
     private static Where end(String file, String before) {
         int line = (int) before.chars().filter(character -> character == '\n').count();
         return new Where(file, line + 1, before.length() - before.lastIndexOf('\n'));
     }
 
-    /** As {@link #parse(Path, String, Problems)}, for YAML in which a key may stand twice in a map. */
+    /** Like {@link #parse(Path, String, Problems)}, but allows duplicate keys in YAML maps. */
     public static Optional<Value> parse(Path file, String text, Problems problems, BiConsumer<Where, String> repeated) {
         String name = file.toString();
         return name.endsWith(".json") ? Json.read(name, text, problems) : Yaml.read(name, text, problems, repeated);
     }
 
-    /** The text as YAML, or as JSON where the name ends in {@code .json}. */
+    /** Parses the text as JSON if the file name ends in {@code .json}, otherwise as YAML. */
     public static Optional<Value> parse(Path file, String text, Problems problems) {
         return parse(file, text, problems, problems::add);
     }

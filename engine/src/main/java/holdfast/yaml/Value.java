@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A value of a document, and where it stands. */
+/** A value in a document, with its location. */
 public sealed interface Value {
 
     Where where();
 
-    /** What the value is, in words for a message. */
+    /** Describes the value's type for messages. */
     String what();
 
-    /** What YAML 1.1, which Ansible reads, takes a scalar for. */
+    /** The type of a scalar according to YAML 1.1, which Ansible uses. */
     enum Kind {
-        STRING("text"),
+        STRING("a string"),
         BOOL("a boolean"),
-        INT("a whole number"),
+        INT("an integer"),
         FLOAT("a decimal number"),
-        NULL("nothing"),
+        NULL("an empty value"),
         /** {@code !vault}: the text is encrypted. */
         VAULT("an encrypted value (!vault)"),
         /** {@code !unsafe}: text that Ansible does not template. */
@@ -34,7 +34,11 @@ public sealed interface Value {
         }
     }
 
-    /** @param text as written, without quotes */
+    /**
+     * A scalar.
+     *
+     * @param text the text as written, without quotes
+     */
     record Scalar(Where where, String text, Kind kind) implements Value {
         @Override
         public String what() {
@@ -53,7 +57,11 @@ public sealed interface Value {
         }
     }
 
-    /** @param entries by key, in the order of the document */
+    /**
+     * A map.
+     *
+     * @param entries the entries by key, in document order
+     */
     record Mapping(Where where, Map<String, Entry> entries) implements Value {
         public Mapping {
             entries = Collections.unmodifiableMap(new LinkedHashMap<>(entries));
@@ -68,7 +76,7 @@ public sealed interface Value {
             return "a map";
         }
 
-        /** This map with {@code over} laid on it: maps merge key by key, anything else is replaced. */
+        /** Returns this map with {@code over} merged into it. Maps merge key by key; other values are replaced. */
         public Mapping merge(Mapping over) {
             Map<String, Entry> merged = new LinkedHashMap<>(entries);
             over.entries.forEach((key, entry) -> merged.merge(
@@ -81,10 +89,14 @@ public sealed interface Value {
         }
     }
 
-    /** @param where the key's place */
+    /**
+     * A map entry.
+     *
+     * @param where the location of the key
+     */
     record Entry(Where where, Value value) {}
 
-    /** Whether this is an empty place: {@code key:} with nothing behind it. */
+    /** Whether the value is empty, as in {@code key:} with nothing after it. */
     default boolean isNull() {
         return this instanceof Scalar scalar && scalar.kind() == Kind.NULL;
     }

@@ -30,18 +30,18 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.ReaderException;
 
-/** Reads one YAML document of bounded size into values; nothing in it can name a class. */
+/** Parses one YAML document of limited size into values. The document cannot instantiate classes. */
 public final class Yaml {
 
-    /** The longest document, in characters. */
+    /** The maximum document length, in characters. */
     public static final int MAX_LENGTH = 1 << 20;
 
     private static final int MAX_DEPTH = 40;
     private static final int MAX_VALUES = 200_000;
     private static final String GLOBAL_TAG = "Global tag is not allowed: ";
-    private static final String TAB = "a tab cannot indent or separate here: YAML wants spaces";
-    private static final String UNFOLDS =
-            "the aliases of this document unfold to more than " + MAX_VALUES + " values: write the values out";
+    private static final String TAB = "tabs are not allowed here: YAML requires spaces";
+    private static final String UNFOLDS = "the aliases in this document expand to more than " + MAX_VALUES
+            + " values: replace them with explicit values";
 
     private final Where start;
     private final Problems problems;
@@ -49,7 +49,7 @@ public final class Yaml {
     private final Set<Node> open = Collections.newSetFromMap(new IdentityHashMap<>());
     private int values;
     private String body = "";
-    /** The body's, once a message needs them. */
+    /** The lines of the body, split lazily for error messages. */
     private List<String> lines = List.of();
 
     private Yaml(Where start, Problems problems, BiConsumer<Where, String> repeated) {
@@ -58,21 +58,21 @@ public final class Yaml {
         this.repeated = repeated;
     }
 
-    /** The document's value, or empty with at least one problem added. An empty document is a null scalar. */
+    /** Returns the document's value, or empty after adding at least one problem. An empty document is a null scalar. */
     public static Optional<Value> read(String file, String text, Problems problems) {
         return read(new Where(file, 1, 1), text, problems);
     }
 
-    /** As {@link #read(String, String, Problems)}, for text that begins in the middle of a file. */
+    /** Like {@link #read(String, String, Problems)}, for text that starts in the middle of a file. */
     public static Optional<Value> read(Where start, String text, Problems problems) {
         return new Yaml(start, problems, problems::add).document(text);
     }
 
     /**
-     * As {@link #read(String, String, Problems)}, for documents in which a key may stand twice in a map: the last one
-     * counts, and maps are merged.
+     * Like {@link #read(String, String, Problems)}, but allows duplicate keys: the last value wins, and maps are
+     * merged.
      *
-     * @param repeated told the place of each such key that counts, and a message
+     * @param repeated receives the location of each overriding key and a message
      */
     public static Optional<Value> read(
             String file, String text, Problems problems, BiConsumer<Where, String> repeated) {
@@ -81,13 +81,13 @@ public final class Yaml {
 
     private Optional<Value> document(String text) {
         if (text.length() > MAX_LENGTH) {
-            problems.add(Where.in(start.file()), "longer than " + MAX_LENGTH + " characters: split it");
+            problems.add(Where.in(start.file()), "longer than " + MAX_LENGTH + " characters: split the file");
             return Optional.empty();
         }
         LoaderOptions options = new LoaderOptions();
         options.setNestingDepthLimit(MAX_DEPTH);
         options.setCodePointLimit(MAX_LENGTH);
-        // The budget of values below is what stops an alias bomb.
+        // The limit on values below protects against alias bombs.
         options.setMaxAliasesForCollections(Integer.MAX_VALUE);
         body = text.startsWith("\uFEFF") ? text.substring(1) : text;
         @Nullable Node root;
@@ -105,10 +105,10 @@ public final class Yaml {
             int line = (int) before.chars().filter(c -> c == '\n').count();
             problems.add(
                     where(line, at - (before.lastIndexOf('\n') + 1)),
-                    "the character U+%04X cannot stand in YAML".formatted(e.getCodePoint()));
+                    "the character U+%04X is not allowed in YAML".formatted(e.getCodePoint()));
             return Optional.empty();
         } catch (RuntimeException e) {
-            // The parser's other exceptions (depth, numbers in directives) carry no place.
+            // The parser's other exceptions (depth, numbers in directives) have no location.
             String message = String.valueOf(e.getMessage());
             problems.add(
                     Where.in(start.file()),
@@ -130,9 +130,9 @@ public final class Yaml {
         }
     }
 
-    /** Whether a character that only looks like a space or a quote explains what the parser met; it is told then. */
+    /** Reports a look-alike space or quote that explains the parse error, and returns whether there is one. */
     private boolean confused(@Nullable Mark from, Mark to) {
-        // A line that separates nothing goes on with the next one, where the parser stumbles.
+        // A line without a real separator continues on the next line, where the parser then fails.
         int first = Math.min(from == null ? to.getLine() : from.getLine(), to.getLine() - 1);
         for (int line = Math.max(Math.max(first, to.getLine() - 3), 0); line <= to.getLine(); line++) {
             String text = line(line);
@@ -156,21 +156,21 @@ public final class Yaml {
             return TAB;
         }
         if (problem.contains("mapping values are not allowed")) {
-            return "a second \": \" on this line: quote the value, or begin a new line";
+            return "unexpected second \": \" on this line: quote the value, or start a new line";
         }
         if (problem.startsWith(GLOBAL_TAG)) {
             return "the tag " + problem.substring(GLOBAL_TAG.length()).replace("tag:yaml.org,2002:", "!!")
-                    + " is not read: remove it";
+                    + " is not supported: remove it";
         }
         if (problem.contains("character '`'")) {
-            return "a ` begins no value: quote it, or remove it where it is left of a Markdown page";
+            return "a value cannot start with a backtick: quote the value, or remove the backtick if it was copied from Markdown";
         }
         if (problem.contains("undefined alias")) {
             return problem.replace("found ", "");
         }
         String context = e.getContext() == null ? "" : " " + e.getContext();
         if (context.contains("expected a single document")) {
-            return "a second document begins here: only one is read, remove the \"---\"";
+            return "only one YAML document is allowed: remove the \"---\" that starts a second one";
         }
         return "not valid YAML" + context + ": " + problem;
     }
@@ -188,7 +188,7 @@ public final class Yaml {
             return new Scalar(where, text(scalar), kind(scalar, where));
         }
         if (!open.add(node)) {
-            problems.add(where, "an alias that contains itself");
+            problems.add(where, "recursive aliases are not allowed");
             return new Scalar(where, "", Kind.NULL);
         }
         try {
@@ -204,7 +204,9 @@ public final class Yaml {
         }
     }
 
-    /** A scalar's text. Without quotes, what only looks like a space separates nothing, and belongs to no value. */
+    /**
+     * Returns a scalar's text. In an unquoted scalar, a look-alike space is neither a separator nor part of the value.
+     */
     private String text(ScalarNode node) {
         String text = node.getValue();
         if (!node.isPlain() || !Confusables.hasBlank(text)) {
@@ -235,7 +237,7 @@ public final class Yaml {
             if (earlier != null) {
                 repeated.accept(
                         keyWhere,
-                        "the key \"" + name + "\" stands here twice: first on line "
+                        "duplicate key \"" + name + "\": first defined on line "
                                 + earlier.where().line());
                 value = earlier.value() instanceof Mapping lower && value instanceof Mapping upper
                         ? lower.merge(upper)
@@ -260,7 +262,7 @@ public final class Yaml {
             if (parent instanceof Mapping mapping) {
                 found.add(mapping);
             } else {
-                problems.add(parent.where(), "\"<<\" merges maps, but this is " + parent.what());
+                problems.add(parent.where(), "\"<<\" can only merge maps, but this is " + parent.what());
             }
         }
         return found;
@@ -298,7 +300,7 @@ public final class Yaml {
 
     private void refuse(Node node, Where where) {
         String tag = node.getTag().getValue().replace("tag:yaml.org,2002:", "!!");
-        problems.add(where, "the tag " + tag + " is not read: remove it");
+        problems.add(where, "the tag " + tag + " is not supported: remove it");
     }
 
     private Where where(Mark mark) {
@@ -309,7 +311,7 @@ public final class Yaml {
         return new Where(start.file(), start.line() + line, (line == 0 ? start.column() : 1) + column);
     }
 
-    /** Unwinds when the budget of values is spent. */
+    /** Aborts parsing when the limit on values is exceeded. */
     private static final class TooMany extends RuntimeException {
         TooMany() {
             super(null, null, false, false);

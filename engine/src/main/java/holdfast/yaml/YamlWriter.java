@@ -6,16 +6,15 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Writes maps, lists, texts, booleans and whole numbers as YAML that {@link Yaml} reads as the same: whatever a text
- * holds, it stays one text on one line. A map that holds nothing but texts, numbers and lists of these stands on one
- * line.
+ * Writes maps, lists, strings, booleans and integers as YAML that {@link Yaml} reads back unchanged. Any string stays
+ * one value on one line. A map that contains only scalars and lists of scalars is written on one line.
  */
 public final class YamlWriter {
 
-    /** The parser takes a key of at most 1024 characters; an escape has at most ten. */
+    /** The parser limits keys to 1024 characters, and an escape takes at most ten. */
     private static final int LONGEST_KEY = 100;
 
-    /** What needs no quotes: never a number, a boolean, nothing, or a sign of YAML's own. */
+    /** Strings that need no quotes: never a number, a boolean, null or a YAML indicator. */
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z/][A-Za-z0-9/._@!-]*|\\d{4}-\\d{2}-\\d{2}");
 
     private static final Pattern WORDS = Pattern.compile("true|false|yes|no|on|off|null|y|n", Pattern.CASE_INSENSITIVE);
@@ -25,9 +24,9 @@ public final class YamlWriter {
     private YamlWriter() {}
 
     /**
-     * The document, with a line feed at its end.
+     * Returns the document with a trailing newline.
      *
-     * @throws IllegalArgumentException when there is anything else in it, or a key of more than 100 characters
+     * @throws IllegalArgumentException for an unsupported type or a key longer than 100 characters
      */
     public static String write(Map<String, ?> document) {
         YamlWriter writer = new YamlWriter();
@@ -47,7 +46,7 @@ public final class YamlWriter {
         }
     }
 
-    /** What stands behind a key, or below it. */
+    /** Writes a value after its key or indented below it. */
     private void below(Object value, String indent) {
         switch (value) {
             case Map<?, ?> map
@@ -69,7 +68,7 @@ public final class YamlWriter {
         if (item instanceof Map<?, ?> map && !map.isEmpty() && !isFlat(map)) {
             entries(map, indent + "  ");
         } else {
-            // A list in a list that holds maps is nobody's; on one line it is right all the same.
+            // Nested lists of maps do not occur in practice, and flow style is still correct for them.
             out.append(line(item)).append('\n');
         }
     }
@@ -95,13 +94,14 @@ public final class YamlWriter {
                 map.entrySet().stream()
                         .map(entry -> key(entry.getKey()) + ": " + line(entry.getValue()))
                         .collect(java.util.stream.Collectors.joining(", ", "{ ", " }"));
-            default -> throw new IllegalArgumentException("YAML has no " + value.getClass());
+            default -> throw new IllegalArgumentException("cannot write as YAML: " + value.getClass());
         };
     }
 
     private static String key(Object key) {
         if (!(key instanceof String text) || text.length() > LONGEST_KEY) {
-            throw new IllegalArgumentException("a key is a text of at most %d characters".formatted(LONGEST_KEY));
+            throw new IllegalArgumentException(
+                    "a key must be a string of at most %d characters".formatted(LONGEST_KEY));
         }
         return text(text);
     }

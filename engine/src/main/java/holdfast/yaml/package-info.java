@@ -1,4 +1,4 @@
-/** YAML and JSON as a small tree that knows where each value stands: the only user of the YAML parser. */
+/** Parses YAML and JSON into a small tree with source locations. This is the only package that uses the YAML parser. */
 @NullMarked
 package holdfast.yaml;
 

@@ -1,4 +1,4 @@
-# The baseline profile: what every Proxmox VE node should hold to.
+# The baseline profile: the requirements that every Proxmox VE node should meet.
 sshd:
   root_login: no
   root_login_from_peers: prohibit-password

@@ -1,4 +1,4 @@
-# The enhanced profile: the baseline, and stricter where a well kept cluster can be.
+# The enhanced profile: the baseline with stricter limits that a well-maintained cluster can meet.
 sshd:
   root_login: no
   root_login_from_peers: prohibit-password

@@ -7,12 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What is made of the table of keys for people and editors: the reference page and the JSON Schema. */
+/** Generates the policy reference page and the JSON Schema from the table of keys. */
 final class PolicyPages {
 
     private PolicyPages() {}
 
-    /** The JSON Schema of a policy file and of a {@code holdfast:} map, as maps and lists. */
+    /** Returns the JSON Schema of a policy file and of a {@code holdfast:} map, as maps and lists. */
     static Map<String, Object> jsonSchema() {
         Policy baseline = Policies.builtIn().base();
         Map<String, Object> properties = new LinkedHashMap<>();
@@ -30,7 +30,7 @@ final class PolicyPages {
         Map<String, Object> root = new LinkedHashMap<>();
         root.put("$schema", "https://json-schema.org/draft/2020-12/schema");
         root.put("title", "holdfast policy");
-        root.put("description", "A policy file, or a holdfast: map of the inventory. Every key is optional.");
+        root.put("description", "A policy file, or a holdfast: map in the inventory. Every key is optional.");
         root.put("type", "object");
         root.put("additionalProperties", false);
         root.put("properties", properties);
@@ -125,7 +125,7 @@ final class PolicyPages {
     }
 
     private static void table(StringBuilder page, String path, PolicyKeys.Type.Maps maps) {
-        page.append("\nWhat %s of `%s` holds:\n\n| Key | Values | Meaning |\n| --- | --- | --- |\n"
+        page.append("\nKeys of %s in `%s`:\n\n| Key | Values | Meaning |\n| --- | --- | --- |\n"
                 .formatted(maps.one(), path));
         for (Field field : maps.fields()) {
             page.append("| `%s`%s | %s | %s |\n"
@@ -142,18 +142,23 @@ final class PolicyPages {
         }
     }
 
-    /** The reference page: one table with every key. */
+    /** Returns the reference page. */
     static String markdown() {
         Policy baseline = Policies.builtIn().base();
         Policy enhanced = Policies.builtIn("enhanced").base();
         StringBuilder page = new StringBuilder("""
                 # Policy keys
 
-                Generated from the code (`PolicyKeys`): do not edit. A policy is the profile, with the files given by
-                `--policy` merged over it, a later one over an earlier one, then the `holdfast:` maps of the inventory, from
-                the group `all` to the host.
-                Maps merge key by key; a list replaces the one below it. A JSON Schema for editors is in
-                `inventories/schema/policy.schema.json`, an example in `inventories/policy-example.yml`.
+                Generated from the code (`PolicyKeys`): do not edit.
+
+                The effective policy is merged from these layers. Later layers take precedence.
+
+                1. The built-in profile.
+                2. The files given with `--policy`, in order.
+                3. The `holdfast:` maps in the inventory, from the group `all` down to the host.
+
+                Maps are merged key by key, and lists are replaced. See `inventories/policy-example.yml` for an example and
+                `inventories/schema/policy.schema.json` for a JSON Schema that editors can use.
 
                 | Key | Values | `baseline` | `enhanced` | Meaning |
                 | --- | --- | --- | --- | --- |
@@ -174,15 +179,15 @@ final class PolicyPages {
         }
         page.append("""
 
-                A waiver has all five keys:
+                A waiver requires all five keys:
 
                 | Key | Meaning |
                 | --- | --- |
-                | `check` | a check id, or a glob such as `certificate.*` |
-                | `nodes` | node names or globs, at least one; a cluster's finding is meant by the cluster's name, or by all of its members |
+                | `check` | a check ID, or a glob such as `certificate.*` |
+                | `nodes` | one or more node names or globs; to waive a cluster finding, match the cluster name or all of its members |
                 | `reason` | why the failure is accepted |
-                | `owner` | who accepted it |
-                | `expires` | the last day on which it holds, as `2026-12-31` |
+                | `owner` | the person or team responsible |
+                | `expires` | the last day on which the waiver is valid, such as `2026-12-31` |
                 """);
         return page.toString();
     }
