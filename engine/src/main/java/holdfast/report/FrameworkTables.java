@@ -51,6 +51,12 @@ final class FrameworkTables {
         page.raw("</section>\n");
     }
 
+    private static boolean isPassedOrSkipped(Cases.OfCheck check) {
+        return check.count(Finding.Status.FAIL) == 0
+                && check.count(Finding.Status.WAIVED) == 0
+                && check.count(Finding.Status.UNKNOWN) == 0;
+    }
+
     private void framework(String name, Map<String, Demand> sections) {
         Map<String, Cases.OfCheck> all = new LinkedHashMap<>();
         sections.values().forEach(demand -> all.putAll(demand.checks()));
@@ -58,10 +64,10 @@ final class FrameworkTables {
                 .text(name)
                 .raw("</h3> <span class=\"soft\">")
                 .text(Html.format(
-                        "%s, %,d of %s without failures",
+                        "%s, %,d of %s passed or not applicable",
                         HtmlReport.count(sections.size(), "section"),
                         all.values().stream()
-                                .filter(check -> check.count(Finding.Status.FAIL) == 0)
+                                .filter(FrameworkTables::isPassedOrSkipped)
                                 .count(),
                         HtmlReport.count(all.size(), "check")))
                 .raw("</span></summary>\n");
