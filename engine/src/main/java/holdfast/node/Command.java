@@ -4,14 +4,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * One remote command.
+ * A remote command.
  *
- * @param line what the login shell gets: our own text, one line, nothing that shells understand differently
- * @param input bytes for its standard input, one behind the other, which is then closed; what many nodes get is there once
- * @param marker bytes whose first sight in standard output is timed; empty for none
- * @param onMarker is run at that sight, by whichever thread has it; it must not wait
- * @param outputLimit how many bytes of standard output are kept before the command is cut off
- * @param deadline how long it may take from start to exit
+ * @param line the command line for the login shell: a single line of our own text that all shells interpret the same
+ *     way
+ * @param input the parts of its standard input, which is closed after the last; nodes can share a part
+ * @param marker bytes whose first occurrence in standard output is timed; empty for none
+ * @param onMarker runs when the marker arrives, on any thread; must not block
+ * @param outputLimit the number of bytes of standard output retained before the command is terminated
+ * @param deadline the time limit from start to exit
  */
 public record Command(
         String line, List<byte[]> input, byte[] marker, Runnable onMarker, long outputLimit, Duration deadline) {

@@ -4,20 +4,20 @@ import holdfast.probe.LoginTest;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Opens ways to nodes; shared by a whole run and safe for many threads. */
+/** Opens connections to nodes. Thread-safe and shared by an entire run. */
 public interface Connector extends AutoCloseable {
 
     /**
-     * Connects, checks the host key and logs in. Becoming root is the engine's work.
+     * Connects, verifies the host key and logs in. Privilege escalation is left to the engine.
      *
-     * @param progress told each phase as it begins
-     * @throws NodeException naming the phase that failed and what to do next
+     * @param progress called at the start of each phase
+     * @throws NodeException with the phase that failed and what to do next
      */
     Connection open(Target target, Consumer<Phase> progress) throws NodeException;
 
     /**
-     * The same for whoever keeps another connection open until this one is made, or has a node's timer running: behind a jump host it
-     * does not wait for others to leave.
+     * Like {@link #open}, for callers that hold another connection open meanwhile or have a timer running on a node:
+     * does not wait for a free tunnel on a jump host.
      */
     default Connection openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
         return open(target, progress);
@@ -25,16 +25,18 @@ public interface Connector extends AutoCloseable {
 
     /** A login with exactly one key, and no password. */
     interface KeyLogin {
-        /** The connection; empty if the server refuses the login. It does not wait, as {@link #openUrgently}. */
+        /**
+         * Opens the connection; empty if the server rejects the login. Like {@link #openUrgently}, it does not queue.
+         */
         Optional<Connection> open() throws NodeException;
     }
 
-    /** The login that a test needs; empty if this machine holds none of its keys. Nothing is contacted. */
+    /** Prepares the login for a login test, without connecting; empty if this machine has none of the test's keys. */
     default Optional<KeyLogin> keyLogin(Target target, LoginTest test) throws NodeException {
         return Optional.empty();
     }
 
-    /** Reaches the same nodes without logging in; empty where this connector cannot. */
+    /** A scanner that reaches the same nodes without logging in; empty if this connector has none. */
     default Optional<HostKeyScanner> scanner() {
         return this instanceof HostKeyScanner scanner ? Optional.of(scanner) : Optional.empty();
     }

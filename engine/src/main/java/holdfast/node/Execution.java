@@ -4,15 +4,15 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * What one remote command did.
+ * The result of a remote command.
  *
- * @param exit its exit status; empty when it was ended by a signal, by the deadline or by a lost connection
- * @param stdout its standard output, at most {@link Command#outputLimit} bytes
- * @param stderr its standard error, at most 64 KiB
- * @param truncated whether standard output went over its limit (the command was then cut off)
- * @param ended why it ended early, a sentence; null when it ran to its end
- * @param sentAtNanos {@link System#nanoTime} when the last byte of input had been handed over
- * @param markerAtNanos {@link System#nanoTime} when the marker was first seen in standard output
+ * @param exit the exit status; empty after a signal, a timeout or a lost connection
+ * @param stdout standard output, at most {@link Command#outputLimit} bytes
+ * @param stderr standard error, at most 64 KiB
+ * @param truncated whether standard output exceeded its limit, which terminates the command
+ * @param ended why the command ended early, as a sentence; null if it ran to completion
+ * @param sentAtNanos {@link System#nanoTime} when the last byte of input was sent
+ * @param markerAtNanos {@link System#nanoTime} when the marker first appeared in standard output
  */
 public record Execution(
         OptionalInt exit,

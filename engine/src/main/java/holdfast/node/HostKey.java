@@ -8,33 +8,37 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A machine's public key, as {@code known_hosts} and {@code ssh_host_*_key.pub} spell it.
+ * A host's public key, as written in {@code known_hosts} and {@code ssh_host_*_key.pub}.
  *
  * @param type one of {@link #TYPES}
- * @param base64 the key in SSH's wire form, which begins with its type once more; in canonical Base64
+ * @param base64 the key in SSH wire format, which starts with the type again, in canonical Base64
  */
 public record HostKey(String type, String base64) {
 
-    /** The types that a server may have and that are understood here, the one that Proxmox VE pins first. */
+    /** The supported host key types, starting with the one that Proxmox VE pins. */
     public static final List<String> TYPES =
             List.of("ssh-rsa", "ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521");
 
     /** An RSA key of 16384 bits is 2 KiB long. */
     private static final int LIMIT = 4096;
 
-    /** @throws IllegalArgumentException for anything that is not the key that it says it is */
+    /**
+     * Validates the key.
+     *
+     * @throws IllegalArgumentException if it is not a valid key of the given type
+     */
     public HostKey {
         if (!isRight(type, base64)) {
-            throw new IllegalArgumentException("not a host key");
+            throw new IllegalArgumentException("invalid host key");
         }
     }
 
-    /** The key in these two words of a line; empty when it is none of {@link #TYPES}, or damaged. */
+    /** Parses the two fields of a line; empty if the key is malformed or its type is not in {@link #TYPES}. */
     public static Optional<HostKey> of(String type, String base64) {
         return isRight(type, base64) ? Optional.of(new HostKey(type, base64)) : Optional.empty();
     }
 
-    /** The key in SSH's wire form; empty when it is none of {@link #TYPES}, or too long. */
+    /** Parses a key in SSH wire format; empty if it is too long or its type is not in {@link #TYPES}. */
     public static Optional<HostKey> of(String type, byte[] blob) {
         return of(type, Base64.getEncoder().encodeToString(blob));
     }
@@ -46,7 +50,7 @@ public record HostKey(String type, String base64) {
         try {
             byte[] blob = Base64.getDecoder().decode(base64);
             byte[] name = type.getBytes(StandardCharsets.US_ASCII);
-            // The type is said twice; what follows is for ssh to understand.
+            // The blob repeats the type; the rest is left for ssh to validate.
             boolean same = blob.length > 4 + name.length
                     && blob.length <= LIMIT
                     && blob[0] == 0
@@ -69,11 +73,11 @@ public record HostKey(String type, String base64) {
                     .digest(Base64.getDecoder().decode(base64));
             return "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(digest);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 
-    /** Type and fingerprint, for a person. */
+    /** The type and fingerprint, for display. */
     @Override
     public String toString() {
         return type + " " + fingerprint();

@@ -4,34 +4,34 @@ import java.util.Collection;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
-/** Finds out which host keys a machine presents, without logging in: as {@code ssh-keyscan} does. */
+/** Collects the host keys that a machine presents without logging in, like {@code ssh-keyscan}. */
 public interface HostKeyScanner {
 
     /**
-     * Where a target is, after the ssh configuration; nothing is contacted.
+     * Resolves a target against the SSH configuration, without connecting.
      *
-     * @param usualPort the port where neither the target nor the ssh configuration names one
-     * @throws NodeException when the configuration says something impossible
+     * @param usualPort the port to use if neither the target nor the SSH configuration sets one
+     * @throws NodeException if the configuration is invalid
      */
     Endpoint endpoint(Target target, OptionalInt usualPort) throws NodeException;
 
     /**
-     * What ssh would connect to.
+     * The endpoint that ssh would connect to.
      *
      * @param host the name or address
      * @param port the port
-     * @param knownAs the name that ssh looks up in {@code known_hosts}, with the port unless that is 22
-     * @param jumps whether there are jump hosts in between
+     * @param knownAs the name that ssh looks up in {@code known_hosts}, including the port unless it is 22
+     * @param jumps whether the connection uses jump hosts
      */
     record Endpoint(String host, int port, String knownAs, boolean jumps) {}
 
     /**
-     * Runs one key exchange for each type, to where the machine has proved that it holds the key, and hangs up.
-     * Nothing that it presents is trusted or added anywhere, and no login is tried.
+     * Runs one key exchange per type and disconnects once the server has demonstrated possession of the key. No key is
+     * trusted or stored, and no login is attempted.
      *
-     * @param usualPort the port where neither the target nor the ssh configuration names one
-     * @param types some of {@link HostKey#TYPES}; at least one
-     * @throws NodeException when it could not be asked at all
+     * @param usualPort the port to use if neither the target nor the SSH configuration sets one
+     * @param types a non-empty subset of {@link HostKey#TYPES}
+     * @throws NodeException if the host could not be queried at all
      */
     Presented present(Target target, OptionalInt usualPort, Collection<String> types, Consumer<Phase> progress)
             throws NodeException;

@@ -2,7 +2,7 @@ package holdfast.node;
 
 import com.google.errorprone.annotations.FormatMethod;
 
-/** A node could not be reached or asked; the message says what happened and what to do next. */
+/** A node could not be reached or queried. The message says what happened and what to do next. */
 public final class NodeException extends Exception {
 
     private static final long serialVersionUID = 1L;

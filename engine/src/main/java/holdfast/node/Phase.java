@@ -2,7 +2,7 @@ package holdfast.node;
 
 import java.util.Locale;
 
-/** How far a visit to a node has come; each phase has a deadline of its own. */
+/** The phase of a connection to a node. Each phase has its own timeout. */
 public enum Phase {
     WAIT,
     RESOLVE,
@@ -13,7 +13,7 @@ public enum Phase {
     PROBE,
     DONE;
 
-    /** As reports and progress spell it. */
+    /** The name used in reports and progress output. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

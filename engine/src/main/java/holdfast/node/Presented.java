@@ -5,11 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Which host keys a machine presented in key exchanges that went no further: it has proved that it holds them, and
- * nothing else. Whose machine it is, only a comparison can tell.
+ * The host keys that a machine presented in key exchanges without a login. This only shows that it holds the keys;
+ * identifying the machine requires a comparison with trusted keys.
  *
- * @param address what was reached, as {@code 192.0.2.1:22}
- * @param keys what came out for each type that was asked for
+ * @param address the remote address, such as {@code 192.0.2.1:22}
+ * @param keys the result for each requested key type
  */
 public record Presented(String address, Map<String, HostKeyResult> keys) {
 
@@ -17,43 +17,43 @@ public record Presented(String address, Map<String, HostKeyResult> keys) {
         keys = Collections.unmodifiableMap(new LinkedHashMap<>(keys));
     }
 
-    /** What came out for one type of key. */
+    /** The result for one key type. */
     public sealed interface HostKeyResult {}
 
     /**
      * The machine holds this key.
      *
-     * @param standing what the user's own {@code known_hosts} says of it
+     * @param standing the key's status in the user's {@code known_hosts}
      */
     public record Shown(HostKey key, Standing standing) implements HostKeyResult {}
 
     /**
-     * It has no key of that type.
+     * The machine has no key of this type.
      *
-     * @param offered the algorithms that it has, as it said them; clean
+     * @param offered the host key algorithms that it advertised, sanitized
      */
     public record Absent(String offered) implements HostKeyResult {}
 
     /**
-     * It could not be asked for that type.
+     * The query for this key type failed.
      *
-     * @param why a sentence
+     * @param why the reason, as a sentence
      */
     public record Unknown(String why) implements HostKeyResult {}
 
-    /** What the user's own {@code known_hosts} files say of a key. */
+    /** The status of a key in the user's {@code known_hosts} files. */
     public sealed interface Standing {}
 
-    /** They have it for this machine. */
+    /** The key is listed for this machine. */
     public record Known() implements Standing {}
 
-    /** They have no key of this type for this machine. */
+    /** No key of this type is listed for this machine. */
     public record NotKnown() implements Standing {}
 
     /**
-     * They forbid it: another key of the type stands there, or this one is revoked.
+     * The key is revoked, or a different key of this type is listed.
      *
-     * @param why a sentence
+     * @param why the reason, as a sentence
      */
     public record Refused(String why) implements Standing {}
 }

@@ -2,7 +2,7 @@ package holdfast.node;
 
 import java.util.Arrays;
 
-/** A password or passphrase. It has no useful {@code toString}, so that no log can hold it by accident. */
+/** A password or passphrase. {@code toString} hides the value so that it cannot be logged by accident. */
 public final class Secret {
 
     private final char[] value;
@@ -11,12 +11,12 @@ public final class Secret {
         this.value = value;
     }
 
-    /** Takes a copy; the caller wipes its own. */
+    /** Copies the value; the caller wipes its own array. */
     public static Secret of(char[] value) {
         return new Secret(value.clone());
     }
 
-    /** The characters themselves, for the one place that hands them on. */
+    /** Returns the plain text, only for the code that passes it on. */
     public String reveal() {
         return new String(value);
     }

@@ -6,19 +6,21 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Where a node is and how to get in: what the inventory and the command line say. What they leave open,
- * the user's ssh configuration decides.
+ * A node's address and login settings from the inventory and the command line. The user's SSH configuration supplies
+ * anything they leave unset.
  *
  * @param name the name in the inventory
- * @param host the name or address to give to ssh ({@code ansible_host}, else the name)
+ * @param host the name or address to pass to ssh ({@code ansible_host}, otherwise the name)
  * @param port {@code ansible_port}
  * @param user {@code -u} or {@code ansible_user}
  * @param privateKey {@code --private-key} or {@code ansible_ssh_private_key_file}
  * @param become whether to become root with sudo after the login
  * @param local whether the node is this machine ({@code ansible_connection: local})
- * @param sshArguments what ssh would get on its command line ({@code ansible_ssh_common_args} and its kin), word by word
- * @param secretArguments whether something secret went into these: then no message quotes them
- * @param unusable why nobody can get in by what the inventory says, with the place: such a node is never contacted
+ * @param sshArguments the command-line arguments for ssh ({@code ansible_ssh_common_args} and related variables), split
+ *     into words
+ * @param secretArguments whether the arguments contain a secret, in which case no message quotes them
+ * @param unusable why the inventory's connection settings cannot be used, with the location; such a node is never
+ *     contacted
  */
 public record Target(
         String name,
@@ -36,7 +38,7 @@ public record Target(
         sshArguments = List.copyOf(sshArguments);
     }
 
-    /** A node that needs no arguments for ssh. */
+    /** Creates a target without SSH arguments. */
     public Target(
             String name,
             String host,
@@ -48,13 +50,12 @@ public record Target(
         this(name, host, port, user, privateKey, become, local, List.of(), false, Optional.empty());
     }
 
-    /** The same node as another user, who becomes root with sudo. */
+    /** Returns a copy that logs in as another user and becomes root with sudo. */
     public Target as(String other) {
         return new Target(
                 name, host, port, Optional.of(other), privateKey, true, local, sshArguments, secretArguments, unusable);
     }
 
-    /** The same node on another port. */
     public Target onPort(int other) {
         return new Target(
                 name,
@@ -69,12 +70,11 @@ public record Target(
                 unusable);
     }
 
-    /** The same node with another key. */
     public Target withPrivateKey(Optional<Path> other) {
         return new Target(name, host, port, user, other, become, local, sshArguments, secretArguments, unusable);
     }
 
-    /** Never the way: what the inventory keeps encrypted is part of it. */
+    /** Omits the connection settings, which may contain values that are encrypted in the inventory. */
     @Override
     public String toString() {
         return "Target[" + name + "]";

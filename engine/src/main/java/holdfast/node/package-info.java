@@ -1,4 +1,4 @@
-/** A machine that can be reached: over SSH in production, as a local process, in memory in tests. */
+/** Connections to a machine: over SSH in production, as a local process, or in memory in tests. */
 @NullMarked
 package holdfast.node;
 

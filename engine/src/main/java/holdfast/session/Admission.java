@@ -7,18 +7,21 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Lets as many nodes be visited at the same time as this machine and the way to them bear, and never more than somebody allowed.
- * Within that, a node that does not answer holds nobody's place, and neither does one that waits for its jump host.
+ * Limits concurrent node connections to what this machine and the network can sustain, up to the configured maximum.
+ * Below that maximum, unresponsive nodes and nodes waiting for a jump host do not occupy a slot.
  */
 final class Admission {
 
-    /** Whoever has said nothing for so long during the login is waited for, but not counted. */
+    /** A login that is unresponsive for this long keeps running but no longer counts toward the limit. */
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
-    /** On a slow line a login stands behind the scripts of those before it: for each it may be silent so much longer. */
+    /**
+     * On a slow link, a login is queued behind earlier nodes' scripts. Each script extends the grace period by this
+     * much.
+     */
     private static final Duration SCRIPT = Duration.ofMillis(500);
 
-    /** So many answers fit into the memory while they are being read. */
+    /** The number of responses that fit in memory while they are being parsed. */
     private static final int LIVING = 250;
 
     private final int most;
@@ -26,32 +29,40 @@ final class Admission {
     private final Pace pace = new Pace();
     private final Set<Place> places = new HashSet<>();
 
-    /** Whether the last one who asked was kept waiting by the logins alone. */
+    /** Whether the last caller had to wait only because of the login limit. */
     private boolean isFull;
 
-    /** When the latest login began that has got in: what was sent before has left the line. */
+    /** The start time of the latest successful login. Everything sent before then has been transmitted. */
     private long drained = Long.MIN_VALUE;
 
-    /** Since when the line has had its present load: only a login that began later shows whether it bears more. */
+    /** When the current load began. Only logins started later show whether the link can sustain more. */
     private long loaded = Long.MAX_VALUE;
 
-    /** @param most how many nodes may be visited at the same time, at least 1 */
+    /**
+     * Creates a limiter.
+     *
+     * @param most the maximum number of concurrent connections, at least 1
+     */
     Admission(int most) {
         this(most, System::nanoTime);
     }
 
-    /** @param clock in nanoseconds */
+    /**
+     * Creates a limiter with a custom clock.
+     *
+     * @param clock in nanoseconds
+     */
     Admission(int most, LongSupplier clock) {
         this.most = Math.max(1, most);
         this.clock = clock;
     }
 
-    /** One visit, which tells how far it has come. */
+    /** The slot of one connection, which reports its progress. */
     final class Place implements SideBySide.Ticket, AutoCloseable {
         private Phase phase = Phase.RESOLVE;
         private final long begun = clock.getAsLong();
 
-        /** Before the first phase it is a person that is waited for: his password is asked for once, for all. */
+        /** Unset before the first phase, when the delay is the password prompt shared by all nodes. */
         private long heard = Long.MAX_VALUE;
 
         private boolean hasWaited;
@@ -106,7 +117,11 @@ final class Admission {
             return !isLogin() && !hasScript && !hasWaited && heard > drained;
         }
 
-        /** @param scripts how many may be on their way */
+        /**
+         * Whether this slot counts toward the limit.
+         *
+         * @param scripts the number of scripts that may be in transit
+         */
         private boolean counts(int scripts) {
             long patience = SILENCE.toNanos() + (heard < drained ? 0 : scripts * SCRIPT.toNanos());
             return phase != Phase.WAIT
@@ -114,10 +129,10 @@ final class Admission {
         }
     }
 
-    /** Waits until one more may be visited. */
+    /** Waits for a free slot. */
     synchronized Place enter() throws InterruptedException {
         while (!hasRoom()) {
-            // Silence is not told by anybody.
+            // Poll, because no event signals that a login has become unresponsive.
             wait(100);
         }
         Place place = new Place();

@@ -8,21 +8,23 @@ import java.util.IdentityHashMap;
 import java.util.function.Supplier;
 
 /**
- * What was made of the latest answers to each probe. Nodes of a fleet, and the members of a cluster all the more, say much the same:
- * to understand it takes longer than to see that.
+ * Caches the parsed results of each probe's latest outputs. Nodes in a fleet, and especially cluster members, often
+ * return identical output, and comparing is cheaper than parsing.
  */
 final class AlikeAnswers {
 
-    /** A fix makes probes anew for each proof, and nobody asks for those again. */
+    /** Bounded because a fix creates new probes for each verification, which are never reused. */
     private static final int PROBES = 256;
 
     private final IdentityHashMap<Probe.Command<?>, Memo<Output, Reading<?>>> latest = new IdentityHashMap<>();
 
     /**
-     * @param probe by identity
-     * @param answer all that it is understood from
+     * Returns the cached result, or parses the output.
+     *
+     * @param probe compared by identity
+     * @param answer the complete input of the parser
      */
-    @SuppressWarnings("unchecked") // only this method puts anything in, under the probe that made it
+    @SuppressWarnings("unchecked") // only this method adds entries, keyed by the probe that produced them
     <T> Reading<T> once(Probe.Command<T> probe, Output answer, Supplier<Reading<T>> understand) {
         Memo<Output, Reading<?>> known;
         synchronized (latest) {

@@ -1,6 +1,6 @@
 package holdfast.session;
 
-/** How root is reached on a node after the login. */
+/** How to become root on a node after the login. */
 enum Become {
     NOT_NEEDED,
     SUDO_WITHOUT_PASSWORD,
@@ -10,12 +10,12 @@ enum Become {
     private static final String ENVIRONMENT = "LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin";
 
     /**
-     * The command line for the login shell that runs a script from standard input as root. It is one line that every
-     * shell understands alike; it skips its input up to the nonce, so that a password that sudo did not ask for is
-     * never taken for a command.
+     * Returns the command line that makes the login shell run a script from standard input as root. It is a single line
+     * that all shells interpret the same way. It skips input up to the nonce, so that a password that sudo did not read
+     * is never run as a command.
      *
      * @param nonce the line before the script
-     * @param seconds after so long the script is ended on the node
+     * @param seconds the timeout after which the script is terminated on the node
      */
     String commandLine(String nonce, long seconds, Encoding encoding) {
         String sudo = switch (this) {

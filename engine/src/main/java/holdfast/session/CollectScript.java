@@ -16,15 +16,15 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The one script that reads everything from a node in one round trip. It changes nothing: its only files are
- * the answers themselves, in a private directory on a tmpfs that it removes.
+ * The script that collects everything from a node in one round trip. It is read-only: its only files hold the probe
+ * output, in a private tmpfs directory that it removes.
  *
- * <p>All probes run side by side, each for its own time at most, each answer at most {@value #ANSWER_LIMIT} bytes
- * long ({@code ulimit -f} ends a command that prints more). A process that not even KILL ends (a hung
- * {@code /etc/pve} can do that) does not hold the others back: the waiting ends.
+ * <p>All probes run in parallel, each with its own timeout and at most {@value #ANSWER_LIMIT} bytes of output
+ * ({@code ulimit -f} terminates a command that prints more). A process that survives even KILL (possible with a hung
+ * {@code /etc/pve}) does not block the others, because the wait is bounded.
  *
- * @param nonce the random word that marks our lines among whatever else the node prints
- * @param commands the probes' commands, each name once
+ * @param nonce the random word that distinguishes our lines from the node's other output
+ * @param commands the probes' commands, with unique names
  */
 record CollectScript(String nonce, List<ProbeCommand> commands) {
 
@@ -32,30 +32,32 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
 
     private static final String SCRIPTS = ScriptFile.beside(CollectScript.class, "scripts.pl");
 
-    /** No probe has this name: it runs all those that are written in Perl. */
+    /** The reserved name of the process that runs all Perl probes. */
     private static final String PERL = "perl";
 
-    /** It ends what takes too long by itself; when it cannot, it is ended so much later. */
+    /**
+     * The Perl process enforces its probes' timeouts itself. If it fails to, it is terminated after this grace period.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-    /** How much of one answer is kept: what pmxcfs allows for one file. */
+    /** The maximum output retained per probe: the pmxcfs file size limit. */
     static final int ANSWER_LIMIT = 1024 * 1024;
 
-    /** A command without what differs from node to node. */
+    /** A command without its node-specific parts. */
     private record Asked(String name, String command, Duration limit, boolean hasBefore) {}
 
     private record Variant(List<Asked> commands, Encoding encoding) {}
 
-    /** What is the same for all nodes of a policy: to quote and encode it takes longer than a login. */
+    /** Caches the part shared by all nodes with the same policy: quoting and encoding it takes longer than a login. */
     private static final Map<Variant, byte[]> COMMON = new ConcurrentHashMap<>();
 
-    /** Policies, and what is asked only now and then, make few variants. */
+    /** Policies and occasional probes produce only a few variants. */
     private static final int MOST_COMMON = 64;
 
     CollectScript {
         commands = List.copyOf(commands);
         if (commands.stream().map(ProbeCommand::name).distinct().count() != commands.size()) {
-            throw new IllegalArgumentException("two probes share a name");
+            throw new IllegalArgumentException("duplicate probe name");
         }
     }
 
@@ -63,12 +65,12 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
         return new CollectScript(RootSession.nonce(), List.copyOf(commands));
     }
 
-    /** The first bytes of our own output; the moment of their arrival dates the node's clock. */
+    /** The first bytes of the script's output. Their arrival time is used to measure the node's clock offset. */
     byte[] marker() {
         return (nonce + " hello ").getBytes(StandardCharsets.UTF_8);
     }
 
-    /** After this long the script gives up waiting and prints what it has. */
+    /** The time after which the script stops waiting and prints what it has. */
     Duration limit() {
         return commands.stream()
                 .map(ProbeCommand::limit)
@@ -78,17 +80,17 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
                 .plusSeconds(4);
     }
 
-    /** More than this cannot be ours. */
+    /** The most output that the script can produce. */
     long outputLimit() {
         return 4L * 1024 * 1024 + 64L * 1024 * commands.size();
     }
 
-    /** How long it is, but for the little that this node alone gets. */
+    /** The script's length, excluding the small node-specific part. */
     int length() {
         return common(Encoding.PLAIN).length;
     }
 
-    /** The script in two parts: what this node alone gets, and what others get, too. A cut-off copy runs nothing at all. */
+    /** Returns the script in two parts, node-specific and shared. A truncated script runs nothing. */
     List<byte[]> parts(Encoding encoding) {
         return List.of(encoding.encode(own()), common(encoding));
     }
@@ -118,7 +120,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
         return COMMON.computeIfAbsent(new Variant(asked, encoding), variant -> encoding.encode(text(asked)));
     }
 
-    /** The variable with what a command finds in {@code before}. */
+    /** Returns the name of the variable that holds a command's {@code before} value. */
     private static String before(int number) {
         return "before_" + number;
     }

@@ -6,17 +6,17 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.GZIPOutputStream;
 
-/** How a script travels to its node. */
+/** How a script is encoded for transfer to a node. */
 enum Encoding {
     PLAIN("exec /bin/sh -s"),
 
-    /** Nothing runs before the checksum was found right; gzip takes the place of the second shell. */
+    /** Nothing runs until the checksum is verified; gzip replaces the second shell. */
     GZIP("l=$(gzip -dc) || exit %d; eval \"l=; $l\"".formatted(Encoding.NOT_DECODED));
 
-    /** The status of a command line whose node could not unpack the script. */
+    /** The exit status when the node cannot decompress the script. */
     static final int NOT_DECODED = 86;
 
-    /** What TCP sends before it waits for an acknowledgement (RFC 6928): a shorter script would arrive no sooner. */
+    /** TCP's initial window (RFC 6928). Making a script shorter than this saves no time. */
     private static final int FIRST_WINDOW = 14_600;
 
     private final String runner;
@@ -25,7 +25,7 @@ enum Encoding {
         this.runner = runner;
     }
 
-    /** The one in which a script of so many bytes crosses a network sooner. */
+    /** Returns the encoding that transfers a script of this length fastest. */
     static Encoding quickest(int length) {
         return length > FIRST_WINDOW ? GZIP : PLAIN;
     }
@@ -35,7 +35,7 @@ enum Encoding {
         return runner;
     }
 
-    /** Parts that were encoded one by one are read as one script (RFC 1952, 2.2). */
+    /** Encodes one part. Separately encoded parts are decoded as one script (RFC 1952, 2.2). */
     byte[] encode(String part) {
         byte[] plain = part.getBytes(StandardCharsets.UTF_8);
         if (this == PLAIN) {

@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the answers out of what a node printed. Start-up noise before, between and after, NUL bytes and a cut
- * end are told apart from data; whatever the bytes are, this does not throw.
+ * Extracts the probe outputs from a node's response. Ignores login noise anywhere in the stream and handles NUL bytes
+ * and truncation; never throws, regardless of the input.
  *
- * @param uid the user id that the script ran as; empty when its first line never came
- * @param clock the node's clock in seconds since 1970, as it was printed
+ * @param uid the UID that the script ran as; empty if its first line never arrived
+ * @param clock the node's printed time, in seconds since 1970
  * @param answers the outputs by probe name
- * @param trouble why answers are missing, when they are
+ * @param trouble why outputs are missing, if they are
  */
 record Frames(
         Optional<Integer> uid,
@@ -28,12 +28,12 @@ record Frames(
         Map<String, Reading<Output>> answers,
         @Nullable String trouble) {
 
-    /** The statuses by which timeout(1) tells that it ended a command: TERM, and KILL after it. */
+    /** The exit statuses of timeout(1) after it sends TERM, and then KILL. */
     private static final int TIMED_OUT = 124;
 
     private static final int KILLED = 137;
 
-    /** 128 + SIGXFSZ: the answer hit {@code ulimit -f}. */
+    /** 128 + SIGXFSZ: the output hit {@code ulimit -f}. */
     private static final int TOO_LONG = 153;
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
@@ -48,7 +48,7 @@ record Frames(
         String nonce = script.nonce();
         int hello = text.indexOf(nonce + " hello ");
         if (hello < 0) {
-            return new Frames(Optional.empty(), Optional.empty(), Map.of(), "the script did not start");
+            return new Frames(Optional.empty(), Optional.empty(), Map.of(), "the collection script did not start");
         }
         String[] words = lineAt(text, hello).split(" ");
         Optional<Integer> uid = words.length > 2 && NUMBER.matcher(words[2]).matches()
@@ -58,17 +58,17 @@ record Frames(
                 ? Optional.of(Double.parseDouble(words[3]))
                 : Optional.empty();
         int index = text.indexOf(nonce + " index\n", hello);
-        // Behind the index everything is an answer, whatever it says.
+        // Everything after the index is probe output, regardless of its content.
         if (index < 0 && text.indexOf(nonce + " nowhere", hello) >= 0) {
             return new Frames(
                     uid,
                     clock,
                     Map.of(),
-                    "no writable directory among /run, /dev/shm and /tmp: is the file system full?");
+                    "none of /run, /dev/shm and /tmp is writable: check whether the file system is full");
         }
         int data = index < 0 ? -1 : text.indexOf(nonce + " data\n", index);
         if (data < 0) {
-            return new Frames(uid, clock, Map.of(), "its output was cut off before the first answer");
+            return new Frames(uid, clock, Map.of(), "the output was truncated before the first probe result");
         }
         Index listed = Index.parse(text.substring(index, data));
         Map<String, byte[]> files = listed.files(bytes, data + (nonce + " data\n").length());
@@ -88,9 +88,9 @@ record Frames(
     }
 
     /**
-     * What the script says of its files before it sends them.
+     * The list of files that the script prints before their content.
      *
-     * @param sizes in the order in which they come
+     * @param sizes in transmission order
      */
     private record Index(Map<String, Integer> sizes) {
 
@@ -105,7 +105,7 @@ record Frames(
             return new Index(sizes);
         }
 
-        /** Those that have arrived whole. */
+        /** Returns the files that arrived complete. */
         Map<String, byte[]> files(byte[] bytes, int start) {
             Map<String, byte[]> files = new HashMap<>();
             int position = start;
@@ -126,20 +126,20 @@ record Frames(
             Duration limit, byte @Nullable [] status, byte @Nullable [] out, byte @Nullable [] err, boolean ended) {
         String exit = status == null ? "" : new String(status, ISO_8859_1).strip();
         if (ended && (out == null || err == null || status == null)) {
-            return Reading.unknown("its answer was cut off");
+            return Reading.unknown("the probe's output was truncated");
         }
         if (out == null || err == null) {
-            return Reading.unknown("it was not answered");
+            return Reading.unknown("the probe returned no result");
         }
         if (exit.isEmpty()) {
-            return Reading.unknown("it hangs on the node and could not be ended");
+            return Reading.unknown("the probe hung on the node and could not be terminated");
         }
         if (exit.length() > 3 || !NUMBER.matcher(exit).matches()) {
-            return Reading.unknown("its exit status is not a number");
+            return Reading.unknown("the probe returned an invalid exit status");
         }
         int code = Integer.parseInt(exit);
         if (code == TIMED_OUT || code == KILLED) {
-            return Reading.unknown("it did not finish within %s s", limit.toSeconds());
+            return Reading.unknown("the probe timed out after %s s", limit.toSeconds());
         }
         boolean truncated = code == TOO_LONG || out.length >= CollectScript.ANSWER_LIMIT;
         return Reading.known(Output.of(code, out, err, truncated));

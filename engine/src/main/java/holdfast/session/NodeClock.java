@@ -18,15 +18,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A node's clock against the controller's. The node prints its time after it had its input and before its line arrives
- * here: the truth lies between these two moments.
+ * Measures a node's clock offset from the controller. The node prints its time after its input was sent and before its
+ * output arrives, so the actual moment is between the two.
  */
 final class NodeClock {
 
-    /** Two members whose clocks are known this well can be told apart within the usual limit of 500 ms. */
+    /** At this uncertainty, two members' clocks can be compared against the default limit of 500 ms. */
     private static final double GOOD_ENOUGH_MILLIS = 125;
 
-    /** A machine that is busy for longer than these takes stays busy. */
+    /** A machine that is still busy after this many attempts is likely to stay busy. */
     private static final int TRIES = 4;
 
     private static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -34,12 +34,14 @@ final class NodeClock {
     private NodeClock() {}
 
     /**
+     * Computes the offset.
+     *
      * @param printed the node's clock in seconds since 1970
      * @param start {@link System#nanoTime} at the moment {@code before}
      */
     static Reading<ClockOffset> offset(Optional<Double> printed, Execution execution, long start, Instant before) {
         if (printed.isEmpty() || execution.markerAtNanos().isEmpty()) {
-            return Reading.unknown("the node's clock was not read");
+            return Reading.unknown("the node's clock could not be read");
         }
         double startMillis = before.getEpochSecond() * 1e3 + before.getNano() / 1e6;
         double arrived = startMillis + (execution.markerAtNanos().getAsLong() - start) / 1e6;
@@ -49,8 +51,8 @@ final class NodeClock {
     }
 
     /**
-     * The same, measured again where it is too vague to compare members by: becoming root and starting a long script
-     * take a busy machine hundreds of milliseconds, a line that is answered with the time far fewer.
+     * Measures again if the offset is too imprecise to compare members. On a busy machine, becoming root and starting a
+     * long script take hundreds of milliseconds; a minimal command that prints the time is much faster.
      */
     static Reading<ClockOffset> sharpened(Reading<ClockOffset> first, Connection connection, Clock time) {
         Reading<ClockOffset> best = first;
@@ -73,14 +75,14 @@ final class NodeClock {
                     best = again;
                 }
             } catch (NodeException e) {
-                // What was measured before stands.
+                // Use the earlier measurement.
                 return best;
             }
         }
         return best;
     }
 
-    /** A clock that was not read at all is not read by asking again. */
+    /** Returns 0 for a clock that could not be read, since retrying would not help. */
     private static double doubt(Reading<ClockOffset> reading) {
         return reading instanceof Reading.Known<ClockOffset>(var known) ? known.uncertaintyMillis() : 0;
     }

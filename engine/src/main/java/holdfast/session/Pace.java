@@ -4,20 +4,20 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * How many logins may be under way at once. They are what a scan costs this machine; when they take long, or twice as long as they
- * did at their best, it has no more to give, or something on the way has not, and fewer are begun.
+ * The adaptive limit on concurrent logins, which dominate the cost of a scan on this machine. When logins are slow, or
+ * take twice as long as at their best, this machine or the network is saturated and the limit is lowered.
  */
 final class Pace {
 
     private static final int FEWEST = 8;
     private static final int MOST = 200;
 
-    /** As many as the largest cluster has members: a question about one does not wait. */
+    /** The size of the largest cluster, so that querying a single cluster never waits. */
     private static final int FIRST = 32;
 
     private static final double LONG = Duration.ofSeconds(2).toNanos();
 
-    /** So many logins are looked at together, since nodes differ. */
+    /** The number of logins per sample, since nodes vary. */
     private static final int WINDOW = 16;
 
     private final long[] latest = new long[WINDOW];
@@ -30,10 +30,10 @@ final class Pace {
     }
 
     /**
-     * A login has ended.
+     * Records a completed login.
      *
-     * @param nanos from its begin to its end
-     * @param isFull whether as many were under way as may be: nothing else shows that more would do
+     * @param nanos its duration
+     * @param isFull whether the limit was reached; only then is there evidence for raising it
      */
     void learn(long nanos, boolean isFull) {
         latest[count++] = nanos;
@@ -48,7 +48,7 @@ final class Pace {
         if (isSlow && limit > FEWEST) {
             limit = Math.max(FEWEST, limit * 0.75);
         } else if (isSlow) {
-            // So few are not what makes them slow: these nodes are farther away than those before.
+            // So few logins cannot be the cause: these nodes are farther away than the earlier ones.
             best = usual;
         } else if (isFull) {
             limit = Math.min(MOST, limit * 1.5);

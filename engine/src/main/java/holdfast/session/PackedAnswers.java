@@ -19,8 +19,9 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * The probe results of one node, compressed to a few kilobytes for the duration of a scan. The format is the uncompressed length, then in
- * zlib's format each result's name and kind, followed by the reason why it is unknown, or by its exit status and both outputs.
+ * The probe results of one node, compressed to a few kilobytes for the duration of a scan. The format is the
+ * uncompressed length, then a zlib stream with each result's name and kind, followed by the reason why it is unknown,
+ * or by its exit status and both outputs.
  */
 public final class PackedAnswers {
 

@@ -15,7 +15,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** What one visit brought home, and what was made of it so far. */
+/** The probe outputs collected from one node, and the results parsed from them so far. */
 public final class Readings implements Source {
 
     private static final AlikeAnswers ALIKE = new AlikeAnswers();
@@ -33,7 +33,7 @@ public final class Readings implements Source {
         this.login = login;
     }
 
-    /** The same with other answers to some questions. */
+    /** Returns a copy with some outputs added or replaced. */
     public Readings with(Map<String, Reading<Output>> others) {
         if (others.isEmpty()) {
             return this;
@@ -43,7 +43,7 @@ public final class Readings implements Source {
         return new Readings(all, clock, now, login);
     }
 
-    /** By the probes' names. */
+    /** The outputs by probe name. */
     public Map<String, Reading<Output>> answers() {
         return answers;
     }
@@ -52,7 +52,7 @@ public final class Readings implements Source {
     public Reading<Output> output(ProbeCommand command) {
         Reading<Output> answer = answers.get(command.name());
         if (answer == null) {
-            return Reading.unknown("%s was not read", command.name());
+            return Reading.unknown("%s was not collected", command.name());
         }
         return switch (answer) {
             case Reading.Known<Output> known -> known;
@@ -87,7 +87,7 @@ public final class Readings implements Source {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // only this method puts anything in, under the probe that made it
+    @SuppressWarnings("unchecked") // only this method adds entries, keyed by the probe that produced them
     public <T> Reading<T> once(Probe<T> probe, Supplier<Reading<T>> understand) {
         Reading<?> known = understood.get(probe);
         if (known != null) {

@@ -30,10 +30,10 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One login on one node that has become root, and runs scripts there, one at a time. */
+/** A session with root privileges on one node. Runs one script at a time. */
 public final class RootSession implements AutoCloseable {
 
-    /** How long an answer may be on its way after a script has ended on the node. */
+    /** How long the output may take to arrive after a script has ended on the node. */
     private static final Duration GRACE = Duration.ofSeconds(20);
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -53,7 +53,7 @@ public final class RootSession implements AutoCloseable {
         this.time = time;
     }
 
-    /** As {@link Sessions#open} says; the connection is closed where that fails. */
+    /** See {@link Sessions#open}. Closes the connection on failure. */
     static RootSession open(
             Connection connection, Target target, Optional<Secret> sudoPassword, Clock time, Consumer<Phase> progress)
             throws NodeException {
@@ -75,7 +75,7 @@ public final class RootSession implements AutoCloseable {
         }
     }
 
-    /** A random word that marks our lines among whatever else a node prints. */
+    /** Returns a random word that distinguishes our lines from the node's other output. */
     static String nonce() {
         byte[] random = new byte[16];
         RANDOM.nextBytes(random);
@@ -83,10 +83,10 @@ public final class RootSession implements AutoCloseable {
     }
 
     /**
-     * What a script did.
+     * The result of a script.
      *
-     * @param exit its status
-     * @param output what it printed on both streams, as UTF-8 with malformed bytes replaced
+     * @param exit its exit status
+     * @param output both output streams, decoded as UTF-8 with malformed bytes replaced
      */
     public record Answer(int exit, String output) {
         public boolean ok() {
@@ -95,13 +95,13 @@ public final class RootSession implements AutoCloseable {
     }
 
     /**
-     * Runs a script as root. It is one compound command for the shell, so that a cut-off copy of it runs nothing.
+     * Runs a script as root. The script is a single compound command, so a truncated copy runs nothing.
      *
-     * @param body POSIX shell text; every value in it that is not ours went through {@code Shell.quote}
-     * @param limit after so long it is ended on the node
-     * @param outputLimit more bytes than this are an error
-     * @throws NodeException when it did not start, did not end, or ran as somebody else than root; what it did on
-     *     the node by then is not known
+     * @param body POSIX shell code; every untrusted value in it must be quoted with {@code Shell.quote}
+     * @param limit the timeout after which it is terminated on the node
+     * @param outputLimit the maximum output in bytes; more is an error
+     * @throws NodeException if the script did not start, did not finish, or did not run as root; its effects on the
+     *     node are then unknown
      */
     public Answer run(String body, Duration limit, long outputLimit) throws NodeException {
         String nonce = nonce();
@@ -135,7 +135,7 @@ public final class RootSession implements AutoCloseable {
                 ? ""
                 : text.substring(hello + nonce.length() + 7, start).strip();
         if (!uid.matches("\\d{1,9}")) {
-            throw new NodeException(Phase.PROBE, "%s does not tell as whom it runs scripts", target.name());
+            throw new NodeException(Phase.PROBE, "cannot determine which user runs scripts on %s", target.name());
         }
         if (Integer.parseInt(uid) != 0) {
             throw notRoot(Integer.parseInt(uid));
@@ -144,26 +144,26 @@ public final class RootSession implements AutoCloseable {
         if (!end.find(start)) {
             throw new NodeException(
                     Phase.PROBE,
-                    "the script on %s did not end: %s",
+                    "the script on %s did not finish: %s",
                     target.name(),
                     execution.ended() != null
                             ? Clean.line(execution.ended(), 200)
-                            : "it took longer than %d s, or its output was lost".formatted(limit.toSeconds()));
+                            : "timed out after %d s, or its output was lost".formatted(limit.toSeconds()));
         }
-        // The line feed before our last line is ours.
+        // The newline before our last line is not part of the output.
         String output = text.substring(start + 1, Math.max(start + 1, end.start()));
         return new Answer(Integer.parseInt(end.group(1)), new String(output.getBytes(ISO_8859_1), UTF_8));
     }
 
-    /** Runs probes' commands side by side, as one script that changes nothing. */
+    /** Runs probe commands in parallel, as one read-only script. */
     public Readings collect(Collection<ProbeCommand> commands) throws NodeException {
         return collect(commands, () -> {});
     }
 
     /**
-     * As {@link #collect(Collection)}, with a callback.
+     * Like {@link #collect(Collection)}, with a callback.
      *
-     * @param arrived is run when the script has begun there
+     * @param arrived called when the script has started on the node
      */
     public Readings collect(Collection<ProbeCommand> commands, Runnable arrived) throws NodeException {
         CollectScript script = CollectScript.of(commands);
@@ -172,7 +172,7 @@ public final class RootSession implements AutoCloseable {
         long start = System.nanoTime();
         Execution execution = execute(script, encoding, arrived);
         if (encoding != Encoding.PLAIN && execution.exit().orElse(0) == Encoding.NOT_DECODED) {
-            // The node has no gzip, or something on the way takes all input for text.
+            // The node has no gzip, or something in between treats all input as text.
             execution = execute(script, Encoding.PLAIN, arrived);
         }
         Frames frames = Frames.parse(script, execution.stdout());
@@ -193,22 +193,22 @@ public final class RootSession implements AutoCloseable {
         return new Readings(frames.answers(), NodeClock.sharpened(clock, connection, time), before, login());
     }
 
-    /** As {@link #collect}, for whoever reads probes from it. */
+    /** Like {@link #collect}, returning a source to read probes from. */
     public Source read(Collection<ProbeCommand> commands) throws NodeException {
         return collect(commands);
     }
 
-    /** How this session got in. */
+    /** How this session authenticated. */
     public LoginUsed login() {
         return new LoginUsed(connection.user(), connection.byKey(), connection.key(), connection.offered());
     }
 
-    /** The host key that the node has proved to hold; empty for this machine. */
+    /** The node's verified host key; empty for this machine. */
     public Optional<HostKey> hostKey() {
         return connection.hostKey();
     }
 
-    /** The address that was reached. */
+    /** The remote address. */
     public String address() {
         return connection.address();
     }
@@ -256,7 +256,7 @@ public final class RootSession implements AutoCloseable {
     private NodeException notRoot(int uid) {
         return new NodeException(
                 Phase.BECOME,
-                "logged in as %s, who is not root (user id %d): use -b to become root with sudo, or -u root",
+                "logged in as %s (UID %d), but root is required: use -b to become root with sudo, or use -u root",
                 connection.user(),
                 uid);
     }
@@ -269,7 +269,7 @@ public final class RootSession implements AutoCloseable {
         if (execution.truncated()) {
             return new NodeException(
                     Phase.PROBE,
-                    "the login shell of %s printed %d bytes before the script began: silence its start-up files",
+                    "the login shell of %s printed %d bytes before the script started: remove the output from its startup files",
                     connection.user(),
                     execution.stdout().length);
         }
@@ -284,20 +284,20 @@ public final class RootSession implements AutoCloseable {
                 .findFirst()
                 .orElse("");
         String advice = execution.ended() != null
-                ? "try again, and if it happens again, check the login shell of %s and its start-up files"
+                ? "try again; if the problem persists, check the login shell of %s and its startup files"
                 : said.contains("password has expired") || said.contains("Password change required")
-                        ? "the password of %s has expired: change it, or reset its age with chage"
-                        : "check for a forced command (command= in authorized_keys, ForceCommand in sshd_config), and the login shell of %s and its start-up files";
+                        ? "the password of %s has expired: change it, or reset its expiry with chage"
+                        : "check for a forced command (command= in authorized_keys, ForceCommand in sshd_config), and check the login shell of %s and its startup files";
         return new NodeException(
                 Phase.PROBE,
                 "the script did not start on %s (%s%s): %s",
                 target.name(),
                 Clean.line(reason, 200),
-                complaint.isEmpty() ? "" : "; it said: " + Clean.line(complaint, 200),
+                complaint.isEmpty() ? "" : "; output: " + Clean.line(complaint, 200),
                 advice.formatted(connection.user()));
     }
 
-    /** One attempt only: a wrong password tried three times can lock the account (pam_faillock). */
+    /** Tries only once: three wrong passwords can lock the account (pam_faillock). */
     private void tryPassword() throws NodeException {
         Execution execution = connection.execute(new Command(
                 "sudo -k -S -p \"\" -- /bin/true",
@@ -308,7 +308,10 @@ public final class RootSession implements AutoCloseable {
         if (execution.exit().isEmpty() || execution.exit().getAsInt() != 0) {
             throw execution.ended() != null
                     ? new NodeException(
-                            Phase.BECOME, "sudo did not answer on %s: %s", target.name(), Clean.line(execution.ended()))
+                            Phase.BECOME,
+                            "sudo did not complete on %s: %s",
+                            target.name(),
+                            Clean.line(execution.ended()))
                     : sudoTrouble(new String(execution.stderr(), UTF_8));
         }
     }
@@ -319,14 +322,14 @@ public final class RootSession implements AutoCloseable {
                 || said.contains("a terminal is required")
                 || said.contains("authentication is required")) {
             return new NodeException(
-                    Phase.BECOME, "sudo asks %s for a password: use -K, or give %s NOPASSWD in sudoers", user, user);
+                    Phase.BECOME, "missing sudo password for %s: use -K, or grant %s NOPASSWD in sudoers", user, user);
         }
         if (said.contains("incorrect password")
                 || said.contains("Sorry, try again")
                 || said.contains("no password was")
                 || said.contains("Authentication failed")
                 || said.contains("incorrect authentication attempt")) {
-            return new NodeException(Phase.BECOME, "sudo did not accept the password of %s given with -K", user);
+            return new NodeException(Phase.BECOME, "incorrect sudo password for %s (entered with -K)", user);
         }
         if (said.contains("not in the sudoers")
                 || said.contains("not allowed")
@@ -334,7 +337,7 @@ public final class RootSession implements AutoCloseable {
                 || said.contains("I'm afraid I can't do that")) {
             return new NodeException(
                     Phase.BECOME,
-                    "%s may not use sudo here: add %s to the group sudo, or log in as another user",
+                    "%s is not allowed to use sudo on this node: add %s to the sudo group, or log in as another user",
                     user,
                     user);
         }

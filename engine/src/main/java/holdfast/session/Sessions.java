@@ -10,44 +10,44 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * How a run gets into its nodes and becomes root there.
+ * Opens root sessions on the nodes of a run.
  *
- * @param connector opens the connections, and is closed by {@link #close}
- * @param sudoPassword what -K asked for; empty where no password is given to sudo
- * @param time the controller's clock, that the nodes' are compared with
+ * @param connector opens the connections; closed by {@link #close}
+ * @param sudoPassword the password entered with -K; empty if sudo gets no password
+ * @param time the controller's clock, against which node clocks are compared
  */
 public record Sessions(Connector connector, Optional<Secret> sudoPassword, Clock time) implements AutoCloseable {
 
     /**
-     * Opens a new connection, logs in, and makes sure that sudo's password is right where one is needed. Whether
-     * root was reached is found out by the first script.
+     * Opens a new connection, logs in, and verifies the sudo password if one is needed. The first script determines
+     * whether the session really has root privileges.
      *
-     * @throws NodeException naming the phase that failed
+     * @throws NodeException with the phase that failed
      */
     public RootSession open(Target target) throws NodeException {
         return open(target, phase -> {});
     }
 
     /**
-     * The same for somebody who waits for it.
+     * Opens a session and reports its progress.
      *
-     * @param progress is told each phase
+     * @param progress called at the start of each phase
      */
     public RootSession open(Target target, Consumer<Phase> progress) throws NodeException {
         return RootSession.open(connector.open(target, progress), target, sudoPassword, time, progress);
     }
 
-    /** The same for somebody who cannot wait for others, as {@link Connector#openUrgently} says. */
+    /** Opens a session without queuing; see {@link Connector#openUrgently}. */
     public RootSession openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
         return RootSession.open(connector.openUrgently(target, progress), target, sudoPassword, time, progress);
     }
 
-    /** The same by other connections. */
+    /** Returns a copy that uses another connector. */
     public Sessions through(Connector other) {
         return new Sessions(other, sudoPassword, time);
     }
 
-    /** The same for a user whom the password for sudo does not belong to. */
+    /** Returns a copy without the sudo password, for a user to whom it does not belong. */
     public Sessions withoutPassword() {
         return new Sessions(connector, Optional.empty(), time);
     }

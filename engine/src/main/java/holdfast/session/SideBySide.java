@@ -14,7 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
 
-/** The same work on many nodes at the same time. */
+/** Runs the same task on many nodes in parallel. */
 public final class SideBySide {
 
     /** Virtual threads pin their carriers in MINA's synchronized waits before JDK 24 (JEP 491). */
@@ -23,21 +23,21 @@ public final class SideBySide {
     private SideBySide() {}
 
     /**
-     * What is done with one item; what a node can do wrong is a part of its result.
+     * The task for one item. Node failures are part of its result.
      *
-     * @param <T> the item
-     * @param <R> what comes of it
+     * @param <T> the item type
+     * @param <R> the result type
      */
     public interface Work<T, R> {
         R on(T item) throws InterruptedException;
     }
 
     /**
-     * Does the work, in the given order where not all can be done at once.
+     * Runs the task for all items, starting them in order.
      *
-     * @param most how many items are worked on at the same time
-     * @return what came of each, in the order of the items
-     * @throws InterruptedException when the thread is interrupted; the work under way is given up
+     * @param most the maximum number of concurrent tasks
+     * @return the results, in the order of the items
+     * @throws InterruptedException if the thread is interrupted; running tasks are canceled
      */
     public static <T, R> List<R> map(int most, List<T> items, Work<T, R> work) throws InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(Math.max(1, Math.min(most, items.size())), factory());
@@ -51,32 +51,33 @@ public final class SideBySide {
     }
 
     /**
-     * A visit to a node.
+     * A task that connects to a node.
      *
-     * @param <T> the node
-     * @param <R> what comes of it
+     * @param <T> the node type
+     * @param <R> the result type
      */
     public interface Visit<T, R> {
 
         R to(T node, Ticket ticket) throws InterruptedException;
     }
 
-    /** Has to be told how far a visit has come: others are let in by it. */
+    /** Receives a connection's progress, which determines when further connections may start. */
     public interface Ticket {
         void reached(Phase phase);
 
-        /** The script has left the line. */
+        /** Reports that the script has been transmitted. */
         void scriptArrived();
     }
 
     /**
-     * Visits nodes, in the given order, as many at the same time as this machine and the way to them bear.
+     * Runs the task for all nodes in order, with as many concurrent connections as this machine and the network can
+     * sustain.
      *
-     * @param most how many nodes may be visited at the same time
-     * @return what came of each, in the order of the nodes
-     * @throws InterruptedException when the thread is interrupted; the visits under way are given up
+     * @param most the maximum number of concurrent connections
+     * @return the results, in the order of the nodes
+     * @throws InterruptedException if the thread is interrupted; running tasks are canceled
      */
-    public static <T, R> List<R> visit(int most, List<T> nodes, Visit<T, R> visit) throws InterruptedException {
+    public static <T, R> List<R> visit(int most, List<T> nodes, Visit<T, R> task) throws InterruptedException {
         Admission admission = new Admission(Math.min(most, sockets()));
         ExecutorService threads = Executors.newThreadPerTaskExecutor(factory());
         return done(threads, () -> {
@@ -85,7 +86,7 @@ public final class SideBySide {
                 Admission.Place place = admission.enter();
                 futures.add(threads.submit(() -> {
                     try (place) {
-                        return visit.to(node, place);
+                        return task.to(node, place);
                     }
                 }));
             }
@@ -93,7 +94,7 @@ public final class SideBySide {
         });
     }
 
-    /** How many connections this process may open: what it reads and stores needs files, too. */
+    /** Returns how many connections this process can open while leaving file descriptors for other uses. */
     private static int sockets() {
         try (Stream<String> limits = Files.lines(Path.of("/proc/self/limits"))) {
             return limits.filter(line -> line.startsWith("Max open files"))
@@ -130,7 +131,7 @@ public final class SideBySide {
         }
     }
 
-    /** Waits for work of another thread; what it has thrown is thrown here: the user's mistake, a bug of ours, the end of memory. */
+    /** Waits for another thread's task and rethrows its failure: a usage error, a bug, or an out-of-memory error. */
     public static <R> R outcome(Future<R> work) throws InterruptedException {
         try {
             return work.get();

@@ -1,9 +1,10 @@
-# Reads everything from a node. Given: N, the word that marks our lines; BLOCKS, the most that an answer may have, in blocks
-# of 512 bytes; probes, which calls run for each command; deadlines, which calls after for each time limit.
-# All of it is functions until the last line, so that a cut-off copy does nothing at all.
+# Collects everything from a node. Inputs: N, the word that marks our lines; BLOCKS, the output limit per probe in
+# 512-byte blocks; probes, which calls run for each command; deadlines, which calls after for each timeout. Everything
+# before the last line is a function, so a truncated copy does nothing.
 #
-# Each process that is started costs a node more than what it does there: commands run in forks of this shell, and one
-# process watches over all of them. "own" is a process of ours, whose folder below /proc is read with the shell's own means.
+# Starting a process costs a node more than the work itself, so commands run in forks of this shell and a single
+# watchdog supervises them all. "own" is the PID of one of our processes, whose /proc directory is read with shell
+# builtins.
 # shellcheck disable=SC2154
 main() {
     umask 077
@@ -12,12 +13,12 @@ main() {
     [ "$user" = 0 ] || exit 0
     d='' w='' p='' late=''
     trap 'late=1' USR1
-    # Before there is anything to remove, so that no signal can come in between; again, when a probe that was just starting
-    # put its answer where the first attempt had already looked. A signal comes twice, to this process and to its group: the
-    # second one would end the removal.
+    # Set the trap before creating the directory, so that no signal can arrive in between. Retry the removal in case a
+    # probe that was just starting created a file meanwhile. A signal arrives twice, for this process and for its group:
+    # ignore the second, which would abort the removal.
     trap 'trap "" TERM HUP INT PIPE; [ -z "$d" ] || rm -rf "$d" 2>/dev/null || { sleep 0.2; rm -rf "$d"; }' EXIT
     trap 'trap "" TERM HUP INT PIPE; leave; exit 143' TERM HUP INT
-    # Nobody reads any more: without a trap of its own this signal would skip the one above.
+    # The reader has gone. Without its own trap, this signal would skip the EXIT trap.
     trap 'trap "" TERM HUP INT PIPE; leave; exit 141' PIPE
     for t in /run /dev/shm /tmp; do
         d=$t/holdfast.${N#holdfast-}
@@ -32,7 +33,7 @@ main() {
     (
         trap 'kill $s 2>/dev/null; exit 0' TERM
         deadlines
-        # What still runs now cannot be ended: a hung /etc/pve does that.
+        # Anything still running now cannot be killed, as happens with a hung /etc/pve.
         after 4
         kill -USR1 $$
     ) >/dev/null 2>&1 </dev/null &
@@ -43,7 +44,7 @@ main() {
         wait "$own" 2>/dev/null
         r=$?
         if [ -n "$late" ] && [ "$r" -gt 128 ]; then
-            # The waiting was ended, not the command; or both at the same moment.
+            # The wait was interrupted; the command is still running or exited at the same moment.
             runs && continue
             wait "$own" 2>/dev/null
             r=$?
@@ -60,7 +61,7 @@ main() {
     printf '\n%s end\n' "$N"
 }
 
-# NAME COMMAND. It has no arguments, no input, and none of our traps; $$ is this script in it.
+# NAME COMMAND. The command has no arguments, no input, and none of our traps; its $$ is this script.
 run() {
     (
         ulimit -f "$BLOCKS"
@@ -71,7 +72,7 @@ run() {
     p="$p $1=$!"
 }
 
-# SCRIPT COMMON (NAME SECONDS BEFORE TEXT -- ARGUMENT… N)…: all that is written in Perl, by one perl.
+# SCRIPT COMMON (NAME SECONDS BEFORE TEXT -- ARGUMENT… N)…: runs all Perl probes in one interpreter.
 scripts() {
     (
         ulimit -f "$BLOCKS"
@@ -93,7 +94,7 @@ scripts() {
     p="$p perl=$!"
 }
 
-# SECONDS NAME…: so much later these commands are over, with whatever they have started.
+# SECONDS NAME…: after this delay, kills these commands and their descendants.
 after() {
     sleep "$1" &
     s=$!
@@ -107,12 +108,12 @@ after() {
     done
 }
 
-# Whether own is a command of ours that has not ended: its number may belong to somebody else by now.
+# Whether own is still one of our running commands: its PID may have been reused.
 runs() {
     read -r _ _ state parent _ 2>/dev/null <"/proc/$own/stat" && [ "$parent" = $$ ] && [ "$state" != Z ]
 }
 
-# Ends own and what it has started, the eldest first, so that none of them goes on to its next step.
+# Kills own and its descendants, parents first, so that none continues with its next step.
 end() {
     all=
     family "$own"
@@ -126,7 +127,7 @@ family() {
     for own in $children; do family "$own"; done
 }
 
-# Takes every process along that is not in our group any more, or whose shell would go on.
+# Kills all our commands, including processes that have left our group or whose shell would continue.
 leave() {
     for t in $p; do
         own=${t##*=}

@@ -1,4 +1,4 @@
-/** A connection that became root on a node, and one script that reads there all that is wanted. */
+/** Root sessions on nodes, and the single script that collects all probe output. */
 @NullMarked
 package holdfast.session;
 

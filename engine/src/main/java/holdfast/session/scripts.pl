@@ -1,7 +1,6 @@
-# Runs the probes that are written in Perl in forks of one interpreter: to start one costs a node more than most of what they do.
-# Arguments: the folder of the answers, the word that ends a script's arguments, what all scripts have in common; then for each script
-# its name, limit in seconds, $before, text, "--", arguments, and that word.
-# A script sees none of the variables below.
+# Runs the Perl probes in forks of one interpreter, because starting Perl costs a node more than most of the probes do.
+# Arguments: the output directory, the word that ends a script's arguments, the shared code; then for each script its
+# name, timeout in seconds, $before, text, "--", arguments, and that word. A script sees none of the variables below.
 sub run { eval $_[0]; if ($@) { print STDERR $@; exit 255 } exit 0 }
 sub common { eval "$_[0]\n1" or die $@ }
 my ($folder, $end, $common, @rest) = @ARGV;
@@ -13,7 +12,7 @@ while (@rest) {
     while (($_ = shift @rest) ne $end) { push @arguments, $_ }
     open(my $out, ">", "$folder/$name.o") && open(my $err, ">", "$folder/$name.e") or next;
     my $child = fork;
-    if (!defined $child) { print $err "no process: $!\n"; close $err; status($name, 1); next }
+    if (!defined $child) { print $err "cannot fork: $!\n"; close $err; status($name, 1); next }
     if (!$child) {
         open(STDOUT, ">&", $out) && open(STDERR, ">&", $err) or exit 1;
         close $out;
@@ -31,7 +30,8 @@ sub status {
     print $file "$status\n";
 }
 
-# Ends what takes too long, with all that it has started, the eldest first; what cannot be ended (a hung /etc/pve does that) is left.
+# Kills timed-out scripts and their descendants, parents first. Abandons those that cannot be killed (as with a hung
+# /etc/pve).
 sub look {
     for my $child (keys %name) {
         next if time < $limit{$child};

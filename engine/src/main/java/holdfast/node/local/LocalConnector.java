@@ -35,7 +35,7 @@ public final class LocalConnector implements Connector {
 
     @Override
     public void close() {
-        // Each command ends by itself.
+        // No resources outlive a command.
     }
 
     private static final class LocalConnection implements Connection {
@@ -47,8 +47,7 @@ public final class LocalConnector implements Connector {
             try {
                 process = new ProcessBuilder("/bin/sh", "-c", command.line()).start();
             } catch (IOException e) {
-                throw new NodeException(
-                        e, Phase.PROBE, "/bin/sh cannot be started: %s", String.valueOf(e.getMessage()));
+                throw new NodeException(e, Phase.PROBE, "cannot start /bin/sh: %s", String.valueOf(e.getMessage()));
             }
             CountDownLatch over = new CountDownLatch(1);
             CountDownLatch drained = new CountDownLatch(2);
@@ -78,19 +77,19 @@ public final class LocalConnector implements Connector {
             try {
                 while (drained.getCount() > 0 && ended == null) {
                     if (over.getCount() == 0) {
-                        ended = "it printed more than %d bytes".formatted(command.outputLimit());
+                        ended = "the command's output exceeded %d bytes".formatted(command.outputLimit());
                     } else if (System.nanoTime() - end >= 0) {
-                        ended = "it did not finish within %d s"
+                        ended = "the command timed out after %d s"
                                 .formatted(command.deadline().toSeconds());
                     } else {
                         drained.await(Math.min(20_000_000, Math.max(1, end - System.nanoTime())), TimeUnit.NANOSECONDS);
                     }
                 }
                 if (ended == null && over.getCount() == 0) {
-                    ended = "it printed more than %d bytes".formatted(command.outputLimit());
+                    ended = "the command's output exceeded %d bytes".formatted(command.outputLimit());
                 } else if (ended == null
                         && !process.waitFor(Math.max(1, end - System.nanoTime()), TimeUnit.NANOSECONDS)) {
-                    ended = "it did not finish within %d s"
+                    ended = "the command timed out after %d s"
                             .formatted(command.deadline().toSeconds());
                 }
             } catch (InterruptedException e) {
@@ -100,7 +99,7 @@ public final class LocalConnector implements Connector {
             OptionalInt exit = OptionalInt.empty();
             if (ended == null) {
                 int status = process.exitValue();
-                // Java tells an end by signal as 128 + signal, as a shell does.
+                // Like a shell, Java reports termination by a signal as 128 + signal.
                 exit = OptionalInt.of(status);
             } else {
                 end(process);
@@ -148,7 +147,7 @@ public final class LocalConnector implements Connector {
         }
     }
 
-    /** Reads a stream to its end, keeps its beginning, and notes when the marker came by. */
+    /** Reads a stream to its end, retains the beginning, and records when the marker arrives. */
     private static final class Drain implements Runnable {
 
         private final InputStream in;
@@ -177,7 +176,7 @@ public final class LocalConnector implements Connector {
                     take(buffer, n);
                 }
             } catch (IOException e) {
-                // The process is gone.
+                // The process has exited.
             } finally {
                 done.countDown();
             }

@@ -11,14 +11,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What the machine that we run on is to others. */
+/** The identity of the local machine. */
 public final class ThisMachine {
 
     private static final Path KERNELS_WORD = Path.of("/proc/sys/kernel/hostname");
 
     private ThisMachine() {}
 
-    /** The host's name as the kernel has it; no name service is asked where that can be read. */
+    /** Returns the kernel's host name, without a DNS lookup where possible. */
     public static String name() {
         try {
             if (Files.isReadable(KERNELS_WORD)) {
@@ -26,14 +26,14 @@ public final class ThisMachine {
             }
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {
-            // "NAME: NAME: nodename nor servname provided": the name is there all the same.
+            // The message still contains the name: "NAME: NAME: nodename nor servname provided".
             return String.valueOf(e.getMessage()).replaceFirst(":.*", "");
         } catch (IOException e) {
             return "localhost";
         }
     }
 
-    /** The number of the user who runs this. */
+    /** The current user's UID. */
     public static long userId() {
         return new UnixSystem().getUid();
     }

@@ -1,4 +1,4 @@
-/** This machine as a node: a process of {@code /bin/sh} instead of a connection. */
+/** The local machine as a node, using a {@code /bin/sh} process instead of a network connection. */
 @NullMarked
 package holdfast.node.local;
 

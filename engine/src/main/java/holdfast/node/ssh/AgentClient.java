@@ -17,7 +17,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 
-/** Talks to an ssh-agent over its Unix socket: one connection per question, bounded in size and time. */
+/** A client for ssh-agent's Unix socket. Uses one connection per request, with size and time limits. */
 final class AgentClient {
 
     private static final int LIST = 11;
@@ -47,7 +47,7 @@ final class AgentClient {
         try {
             long count = answer.getUInt();
             if (count > KEY_LIMIT) {
-                throw new IOException("it claims to hold %d keys".formatted(count));
+                throw new IOException("the agent reported too many keys (%d)".formatted(count));
             }
             List<Key> keys = new ArrayList<>();
             for (int i = 0; i < count; i++) {
@@ -56,11 +56,11 @@ final class AgentClient {
             }
             return keys;
         } catch (RuntimeException e) {
-            throw new IOException("its answer cannot be understood", e);
+            throw new IOException("invalid response from the agent", e);
         }
     }
 
-    /** A signature in SSH's wire form. It may take a while: the agent may ask its user, or wait for a touch. */
+    /** Returns a signature in SSH wire format. May be slow: the agent may prompt the user or wait for a touch. */
     byte[] sign(byte[] blob, byte[] data, int flags, Duration patience) throws IOException {
         ByteArrayBuffer request = new ByteArrayBuffer();
         request.putByte((byte) SIGN);
@@ -70,7 +70,7 @@ final class AgentClient {
         try {
             return ask(request.getCompactData(), SIGN_ANSWER, patience).getBytes();
         } catch (RuntimeException e) {
-            throw new IOException("its answer cannot be understood", e);
+            throw new IOException("invalid response from the agent", e);
         }
     }
 
@@ -92,17 +92,17 @@ final class AgentClient {
                 }
                 int length = read(channel, 4).getInt();
                 if (length < 1 || length > ANSWER_LIMIT) {
-                    throw new IOException("it sent an answer of %d bytes".formatted(length));
+                    throw new IOException("invalid response length from the agent (%d bytes)".formatted(length));
                 }
                 byte[] answer = read(channel, length).array();
                 if (answer[0] != expected) {
-                    throw new IOException("it refused");
+                    throw new IOException("the agent refused the operation");
                 }
                 ByteArrayBuffer buffer = new ByteArrayBuffer(answer);
                 buffer.getByte();
                 return buffer;
             } catch (ClosedChannelException e) {
-                throw new IOException("it did not answer within %d s".formatted(patience.toSeconds()), e);
+                throw new IOException("the agent did not respond within %d s".formatted(patience.toSeconds()), e);
             } finally {
                 alarm.cancel(false);
             }
@@ -117,7 +117,7 @@ final class AgentClient {
         ByteBuffer buffer = ByteBuffer.allocate(length);
         while (buffer.hasRemaining()) {
             if (channel.read(buffer) < 0) {
-                throw new IOException("it closed the connection");
+                throw new IOException("the agent closed the connection");
             }
         }
         return buffer.flip();

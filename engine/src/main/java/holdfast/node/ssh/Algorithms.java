@@ -36,7 +36,7 @@ final class Algorithms {
                     BuiltinDHFactories.dhg16_512,
                     BuiltinDHFactories.dhg14_256,
                     BuiltinDHFactories.dhg18_512,
-                    // Twenty times as expensive, so only where a server offers nothing else.
+                    // Twenty times as expensive, so used only if the server offers nothing else.
                     BuiltinDHFactories.sntrup761x25519,
                     BuiltinDHFactories.sntrup761x25519_openssh),
             HostCertificateExchange::of));
@@ -79,8 +79,8 @@ final class Algorithms {
     private Algorithms() {}
 
     /**
-     * The host key algorithms for a host: what its known keys need first, so that the server shows a key that can be
-     * compared. Certificates are asked for only where an authority is known.
+     * Returns the host key algorithms for a host. Those of its known keys come first, so that the server presents a key
+     * that can be verified. Certificates are requested only if a certificate authority is known.
      */
     static List<NamedFactory<Signature>> hostKeys(
             Set<String> knownTypes, Optional<String> wish, Consumer<String> notices) {
@@ -111,7 +111,7 @@ final class Algorithms {
         return ordered;
     }
 
-    /** The signatures of one type of host key, certificates left out. */
+    /** The signature algorithms for one host key type, excluding certificates. */
     static List<NamedFactory<Signature>> ofType(String type) {
         return PLAIN.stream()
                 .filter(factory -> isKnown(factory.getName(), Set.of(type)))
@@ -152,7 +152,10 @@ final class Algorithms {
         return choose(wish, MACS, name -> NamedResource.findByName(name, String::compareTo, MACS), notices);
     }
 
-    /** A list as ssh_config writes it: plain, or changing the usual one with {@code +}, {@code -} or {@code ^}. */
+    /**
+     * Parses an ssh_config algorithm list, which replaces the defaults or modifies them with {@code +}, {@code -} or
+     * {@code ^}.
+     */
     private static <T extends NamedResource> List<T> choose(
             String wish, List<T> usual, Function<String, ? extends T> byName, Consumer<String> notices) {
         char change = wish.charAt(0);
@@ -176,8 +179,7 @@ final class Algorithms {
             if (found != null) {
                 named.add(found);
             } else if (matching.isEmpty()) {
-                notices.accept(
-                        "the ssh configuration names the algorithm %s, which is not supported here".formatted(name));
+                notices.accept("ignoring unsupported algorithm %s in the SSH configuration".formatted(name));
             }
         }
         Set<T> result = new LinkedHashSet<>();
@@ -189,7 +191,7 @@ final class Algorithms {
             result.addAll(usual);
         }
         if (result.isEmpty()) {
-            notices.accept("no algorithm of '%s' is supported here: the usual ones are used".formatted(wish));
+            notices.accept("none of the SSH algorithms in '%s' is supported: using the defaults".formatted(wish));
             return usual;
         }
         return List.copyOf(result);

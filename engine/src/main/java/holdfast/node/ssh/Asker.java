@@ -6,10 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Asks each question at most once per run, whichever thread comes first; the others wait for its answer. */
+/** Shows each prompt at most once per run. Other threads wait for the first thread's answer. */
 final class Asker {
 
-    /** Only one question is on the terminal at a time. */
+    /** Allows only one prompt on the terminal at a time. */
     private final ReentrantLock terminal = new ReentrantLock();
 
     private final Map<String, Secret> passwords = new HashMap<>();
@@ -19,7 +19,7 @@ final class Asker {
         this.prompter = prompter;
     }
 
-    /** The password of a user, on whatever host: as with Ansible's {@code -k}, one answer serves the fleet. */
+    /** Returns a user's password. As with Ansible's {@code -k}, one password is used for all hosts. */
     Secret password(String user, String login) throws IOException {
         terminal.lock();
         try {

@@ -8,12 +8,12 @@ import java.util.Base64;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
 import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 
-/** Public keys in SSH's wire form. */
+/** Public keys in SSH wire format. */
 final class Blobs {
 
     private Blobs() {}
 
-    /** The key type that a blob begins with; empty when it does not begin with one. */
+    /** Returns the key type at the start of a blob; empty if there is none. */
     static String typeOf(byte[] blob) {
         if (blob.length < 4) {
             return "";
@@ -32,7 +32,7 @@ final class Blobs {
         }
     }
 
-    /** The fingerprint of a key; for a certificate, of the key inside. */
+    /** Returns a key's fingerprint; for a certificate, that of the certified key. */
     static String fingerprint(PublicKey key) {
         return fingerprint(of(plain(key)));
     }

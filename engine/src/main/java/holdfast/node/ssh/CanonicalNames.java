@@ -7,7 +7,10 @@ import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The name that ssh goes on with: an address in its usual form, or by {@code CanonicalizeHostname} a full name. */
+/**
+ * Canonicalizes a host as ssh does: normalizes an address, or qualifies a name according to
+ * {@code CanonicalizeHostname}.
+ */
 final class CanonicalNames {
 
     private final SshConfigValues values;
@@ -18,14 +21,14 @@ final class CanonicalNames {
         this.lookup = lookup;
     }
 
-    /** Asks the name service. */
+    /** A DNS lookup. */
     interface Lookup {
 
-        /** Whether a name, with a dot at its end, has an address. */
+        /** Whether a name with a trailing dot resolves to an address. */
         boolean finds(String name, LocalEnd.Family family) throws SshConfigException, InterruptedException;
     }
 
-    /** Whether the configuration is to be read again, for the name that was found. */
+    /** Whether the configuration must be read again for the canonical name. */
     static boolean isWanted(SshConfigValues values) throws SshConfigException {
         return mode(values) != Mode.NO;
     }
@@ -45,7 +48,7 @@ final class CanonicalNames {
             case "yes", "true" -> Mode.YES;
             case "no", "false" -> Mode.NO;
             case "always" -> Mode.ALWAYS;
-            default -> throw line.mistake("is yes, no or always, not " + line.value());
+            default -> throw line.mistake("must be yes, no or always, not " + line.value());
         };
     }
 
@@ -57,7 +60,7 @@ final class CanonicalNames {
         }
         String host = name.toLowerCase(Locale.ROOT);
         Mode mode = mode(values);
-        // Who resolves a name behind a jump host is that one.
+        // A name behind a jump host is resolved by the jump host.
         if (mode == Mode.NO || (mode == Mode.YES && !isDirect())) {
             return host;
         }
@@ -89,16 +92,17 @@ final class CanonicalNames {
             return host;
         }
         throw new SshConfigException(
-                "%s is found in none of the CanonicalDomains, and CanonicalizeFallbackLocal is no".formatted(host));
+                "could not resolve host %s in any of the CanonicalDomains, and CanonicalizeFallbackLocal is set to no"
+                        .formatted(host));
     }
 
-    /** An address as the system prints it; nothing for a name. */
+    /** Returns the normalized address; empty for a host name. */
     private static Optional<String> address(String host) {
         if (host.indexOf(':') < 0) {
             return host.matches("[0-9.]+") ? Optional.of(host) : Optional.empty();
         }
         try {
-            // With a colon in it, Java takes it for an address and asks nobody.
+            // Java treats text with a colon as an address literal and does no lookup.
             return Optional.of(
                     InetAddress.getByName(host) instanceof Inet6Address address
                             ? text(address)

@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.util.OptionalLong;
 
-/** Keeps the first bytes of a stream, notes when a marker came by, and drops the rest. */
+/** Retains the first bytes of a stream, records when a marker arrives, and discards the rest. */
 final class Collector extends OutputStream {
 
     private final long limit;
@@ -57,7 +57,7 @@ final class Collector extends OutputStream {
         return markerAt;
     }
 
-    /** Knuth, Morris and Pratt: a marker may come in several pieces. */
+    /** Knuth-Morris-Pratt search, since the marker may be split across writes. */
     private void look(byte[] bytes, int offset, int length) {
         if (marker.length == 0 || markerAt.isPresent()) {
             return;

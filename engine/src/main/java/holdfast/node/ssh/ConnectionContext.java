@@ -13,7 +13,7 @@ import org.apache.sshd.common.AttributeRepository;
 import org.apache.sshd.common.session.Session;
 import org.jspecify.annotations.Nullable;
 
-/** What the parts of one connection know of it; it travels with MINA's session. */
+/** The shared state of one connection, attached to the MINA session. */
 final class ConnectionContext {
 
     static final AttributeRepository.AttributeKey<ConnectionContext> KEY = new AttributeRepository.AttributeKey<>();
@@ -27,7 +27,7 @@ final class ConnectionContext {
     /** Completed when the host key has been verified and the transport is encrypted. */
     final CompletableFuture<ClientSession> secured = new CompletableFuture<>();
 
-    /** Set where only the host key is wanted: the connection ends with it. */
+    /** Present if the connection only collects the host key and then closes. */
     final Optional<HostKeyScan> keyScan;
 
     private final List<String> offered = new ArrayList<>();
@@ -51,7 +51,7 @@ final class ConnectionContext {
         this.keyScan = Optional.empty();
     }
 
-    /** For a connection that looks at the host key and goes no further. */
+    /** Creates the context for a host key scan. */
     ConnectionContext(HostSettings host, HostKeyScan keyScan) {
         this.host = host;
         this.identities = List.of();
@@ -68,7 +68,7 @@ final class ConnectionContext {
                 return context;
             }
         }
-        throw new IllegalStateException("a session without a context");
+        throw new IllegalStateException("SSH session has no connection context");
     }
 
     AttributeRepository attributes() {
@@ -93,7 +93,7 @@ final class ConnectionContext {
         return serverMethods;
     }
 
-    /** Our own reason to give up, which outranks what the connection then reports; the first one counts. */
+    /** Records our own reason for aborting, which takes precedence over the connection's error. The first one wins. */
     synchronized void trouble(String reason) {
         if (trouble == null) {
             trouble = reason;
@@ -104,7 +104,7 @@ final class ConnectionContext {
         return trouble;
     }
 
-    /** Why the connection ended; the first reason counts. */
+    /** Records why the connection ended. The first reason wins. */
     synchronized void lost(String reason) {
         if (lost == null) {
             lost = reason;
@@ -115,7 +115,10 @@ final class ConnectionContext {
         return lost;
     }
 
-    /** The fingerprint of the key that signed last: the one that opens the door, since the server asks for no more then. */
+    /**
+     * The fingerprint of the last key that signed. This is the accepted key, since the server requests no further
+     * signatures.
+     */
     synchronized Optional<String> signedWith() {
         return signedWith;
     }
@@ -124,12 +127,12 @@ final class ConnectionContext {
         signedWith = Optional.of(fingerprint);
     }
 
-    /** Whether a password had a part in the login; after a login that succeeded, it was accepted. */
+    /** Whether a password was sent. After a successful login, this means that it was accepted. */
     synchronized boolean passwordTried() {
         return passwordTried;
     }
 
-    /** True once: a password that was refused is never sent again. */
+    /** Returns true only once, so that a rejected password is never sent again. */
     synchronized boolean mayTryPassword() {
         boolean first = !passwordTried;
         passwordTried = true;

@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one call of ssh would be told: a target of ours, or a jump host, which ssh reaches by another call of itself.
+ * The arguments of one ssh invocation: for a target, or for a jump host, which ssh reaches by invoking itself.
  *
- * @param configFiles the configuration files that count for it
+ * @param configFiles the configuration files that apply
  */
 record Destination(
         String host, Optional<String> user, OptionalInt port, SshArguments arguments, List<Path> configFiles) {
@@ -23,7 +23,7 @@ record Destination(
         configFiles = List.copyOf(configFiles);
     }
 
-    /** {@code [user@]host[:port]}, also as an {@code ssh://} address: an entry of a {@code ProxyJump}. */
+    /** Parses a {@code ProxyJump} entry: {@code [user@]host[:port]} or an {@code ssh://} URI. */
     static Optional<Destination> parse(String text, List<Path> configFiles) {
         Matcher matcher = SHAPE.matcher(text);
         if (!matcher.matches()) {
@@ -49,7 +49,7 @@ record Destination(
                 configFiles));
     }
 
-    /** As {@code ProxyJump} has it. */
+    /** The destination in {@code ProxyJump} syntax. */
     String text() {
         String name = port.isPresent() && host.indexOf(':') >= 0 ? "[" + host + "]" : host;
         return user.map(value -> value + "@").orElse("") + name + (port.isPresent() ? ":" + port.getAsInt() : "");

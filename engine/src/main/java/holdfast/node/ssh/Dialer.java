@@ -20,21 +20,25 @@ import org.apache.sshd.client.session.ClientSession;
 import org.apache.sshd.common.SshConstants;
 import org.apache.sshd.common.channel.exception.SshChannelOpenException;
 
-/** Makes the first packet reach a host: looks up its name and tries its addresses, or asks a jump host for a way. */
+/** Opens the transport to a host: resolves its name and tries its addresses, or requests a tunnel from a jump host. */
 final class Dialer {
 
     private final Resolver resolver;
     private final Duration limit;
     private final Supplier<Transport> transport;
 
-    /** @param limit for looking up one name */
+    /**
+     * Creates a dialer.
+     *
+     * @param limit the timeout for one name lookup
+     */
     Dialer(Resolver resolver, Duration limit, Supplier<Transport> transport) {
         this.resolver = resolver;
         this.limit = limit;
         this.transport = transport;
     }
 
-    /** The addresses that may be tried. */
+    /** Returns the addresses to try. */
     List<InetAddress> resolve(HostSettings host) throws NodeException, InterruptedException {
         String alias = host.alias().equals(host.host()) ? "" : " (for %s)".formatted(host.alias());
         try {
@@ -43,7 +47,7 @@ final class Dialer {
             if (usable.isEmpty()) {
                 throw new NodeException(
                         Phase.RESOLVE,
-                        "the name %s%s has no %saddress, and AddressFamily allows no other",
+                        "hostname %s%s has no %saddress, which AddressFamily requires",
                         host.host(),
                         alias,
                         host.from().family().label());
@@ -53,35 +57,38 @@ final class Dialer {
             throw new NodeException(
                     e,
                     Phase.RESOLVE,
-                    "the name %s%s cannot be resolved: check its spelling, or set ansible_host to its address",
+                    "could not resolve hostname %s%s: check the spelling, or set ansible_host to the IP address",
                     host.host(),
                     alias);
         } catch (TimeoutException e) {
             throw new NodeException(
                     e,
                     Phase.RESOLVE,
-                    "looking up the name %s%s did not finish within %s: check this machine's DNS",
+                    "DNS lookup of %s%s timed out after %s: check this machine's DNS configuration",
                     host.host(),
                     alias,
                     SshConnector.seconds(limit));
         }
     }
 
-    /** The first address that answers; the time that is left is shared by those still to try. The clock begins anew. */
+    /**
+     * Connects to the first address that responds. Restarts the deadline and divides the time left among the remaining
+     * addresses.
+     */
     JumpHosts.Opened dial(
             HostSettings host,
             List<InetAddress> addresses,
             Supplier<ConnectionContext> contexts,
             PausableDeadline patience)
             throws NodeException, InterruptedException {
-        // On a busy machine our own start takes seconds, and they are not the host's.
+        // Starting the client can take seconds on a busy machine, which must not count against the host.
         Transport started = transport.get();
         patience.restart();
         List<String> tried = new ArrayList<>();
         Throwable last = null;
         for (int i = 0; i < addresses.size(); i++) {
             InetSocketAddress address = new InetSocketAddress(addresses.get(i), host.port());
-            // One context per attempt: a late answer to one that was given up must not disturb the next.
+            // One context per attempt, so that a late response to an abandoned attempt cannot affect the next.
             ConnectionContext context = contexts.get();
             Optional<InetAddress> local;
             try {
@@ -101,7 +108,8 @@ final class Dialer {
                 return new JumpHosts.Opened(session, context);
             } catch (TimeoutException e) {
                 last = e;
-                tried.add("%s: no answer within %s".formatted(SshConnector.text(address), SshConnector.seconds(share)));
+                tried.add("%s: connection timed out after %s"
+                        .formatted(SshConnector.text(address), SshConnector.seconds(share)));
             } catch (ExecutionException e) {
                 last = e.getCause();
                 tried.add("%s: %s%s"
@@ -125,7 +133,7 @@ final class Dialer {
                 String.join("; ", tried));
     }
 
-    /** A session through a jump host, which looks up the name itself. */
+    /** Opens a session through a jump host, which resolves the name itself. */
     ClientSession tunnel(
             HostSettings host, JumpHosts.Jump via, ConnectionContext context, PausableDeadline patience, Duration limit)
             throws NodeException, InterruptedException {
@@ -138,7 +146,7 @@ final class Dialer {
             throw new NodeException(
                     e,
                     Phase.CONNECT,
-                    "jump host %s did not reach %s port %d within %s",
+                    "connection from jump host %s to %s port %d timed out after %s",
                     via.host().alias(),
                     host.host(),
                     host.port(),
@@ -149,8 +157,7 @@ final class Dialer {
                 throw new NodeException(
                         e,
                         Phase.CONNECT,
-                        "jump host %s forbids forwarding: AllowTcpForwarding or PermitOpen there, or a restriction of"
-                                + " the key that was used",
+                        "jump host %s does not allow TCP forwarding: check its AllowTcpForwarding and PermitOpen settings and the key's options in authorized_keys",
                         via.host().alias());
             }
             String lost = via.context().lost();
@@ -161,7 +168,9 @@ final class Dialer {
                     via.host().alias(),
                     host.host(),
                     host.port(),
-                    lost != null && !via.session().isOpen() ? "its connection was lost: " + lost : Failures.reason(e));
+                    lost != null && !via.session().isOpen()
+                            ? "the connection to the jump host was lost: " + lost
+                            : Failures.reason(e));
         } catch (InterruptedException e) {
             if (attempt != null) {
                 attempt.cancel(false);
@@ -170,7 +179,7 @@ final class Dialer {
         }
     }
 
-    /** The address of ours that the configuration wants a connection to leave from. */
+    /** Returns the configured local address to bind to. */
     private Optional<InetAddress> from(LocalEnd wish, InetAddress remote)
             throws UnknownHostException, SocketException, InterruptedException {
         Optional<InetAddress> found;
@@ -180,7 +189,7 @@ final class Dialer {
                         .filter(address -> address.getClass() == remote.getClass())
                         .findFirst();
             } catch (TimeoutException e) {
-                throw new SocketException("looking up the name did not finish in time");
+                throw new SocketException("DNS lookup timed out");
             }
         } else if (wish.networkInterface().isPresent()) {
             found = LocalEnd.of(wish.networkInterface().get(), remote);
@@ -188,7 +197,7 @@ final class Dialer {
             return Optional.empty();
         }
         if (found.isEmpty()) {
-            throw new SocketException("it has no address of this family");
+            throw new SocketException("no local address in this address family");
         }
         return found;
     }

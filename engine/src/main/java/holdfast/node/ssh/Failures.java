@@ -7,7 +7,7 @@ import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/** Words for what went wrong below us. */
+/** Converts low-level exceptions to readable reasons. */
 final class Failures {
 
     private Failures() {}
@@ -29,10 +29,10 @@ final class Failures {
             return "the connection was closed";
         }
         if (message.contains("heartbeat requests without reply")) {
-            return "it stopped answering keepalives";
+            return "the server stopped responding to keepalives";
         }
         if (message.contains("Connection reset") || message.contains("Broken pipe")) {
-            return "connection reset by the other side";
+            return "connection reset by peer";
         }
         if (cause.getMessage() == null) {
             return cause.getClass().getSimpleName();

@@ -14,10 +14,11 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The lines of a known_hosts file whose names are hashed, as Debian's ssh writes them: {@code |1|salt|HMAC-SHA1(salt, name)}. Each has a
- * salt of its own, so a fleet takes its square; no line is tried twice with one name, and none at all once its name is known.
+ * The known_hosts lines with hashed names, as Debian's ssh writes them: {@code |1|salt|HMAC-SHA1(salt, name)}. Each
+ * line has its own salt, so lookups for a fleet take quadratic time. A line is therefore never hashed twice with the
+ * same name, and not at all once its name is known.
  *
- * @param <L> a line
+ * @param <L> the line type
  */
 final class HashedHosts<L> {
 
@@ -28,13 +29,17 @@ final class HashedHosts<L> {
     private final List<Hashed<L>> all = new ArrayList<>();
     private final Map<String, Search<L>> searches = new ConcurrentHashMap<>();
 
-    /** @param name empty until it is known */
+    /**
+     * A hashed line.
+     *
+     * @param name empty until the name is known
+     */
     private record Hashed<L>(SecretKeySpec salt, byte[] digest, L line, AtomicReference<String> name) {}
 
-    /** What was found for a name among so many lines. */
+    /** The matches for a name among the lines tried so far. */
     private record Search<L>(List<L> found, int tried) {}
 
-    /** A name as it is written into the file. */
+    /** Hashes a name for writing to the file. */
     static String hash(String name) {
         byte[] salt = new byte[20];
         RANDOM.nextBytes(salt);
@@ -43,7 +48,11 @@ final class HashedHosts<L> {
                 + Base64.getEncoder().encodeToString(digest);
     }
 
-    /** @param field where a line has its hosts; one of another form is about nobody */
+    /**
+     * Adds a line.
+     *
+     * @param field the line's host field; a malformed one matches no host
+     */
     synchronized void add(String field, L line) {
         int bar = field.indexOf('|', PREFIX.length());
         if (!field.startsWith(PREFIX) || bar < 0) {
@@ -53,16 +62,16 @@ final class HashedHosts<L> {
             byte[] salt = Base64.getDecoder().decode(field.substring(PREFIX.length(), bar));
             String written = field.substring(bar + 1);
             byte[] digest = Base64.getDecoder().decode(written);
-            // ssh compares the texts.
+            // ssh compares the encoded text.
             if (Base64.getEncoder().encodeToString(digest).equals(written)) {
                 all.add(new Hashed<>(new SecretKeySpec(salt, HMAC), digest, line, new AtomicReference<>("")));
             }
         } catch (IllegalArgumentException e) {
-            // No Base64, or no salt.
+            // Invalid Base64 or an empty salt.
         }
     }
 
-    /** The lines of a name, in their order. Several threads may search at the same time. */
+    /** Returns the lines for a name, in file order. Thread-safe. */
     List<L> find(String name) {
         Search<L> before = searches.getOrDefault(name, new Search<>(List.of(), 0));
         List<Hashed<L>> untried = from(before.tried());
@@ -93,7 +102,7 @@ final class HashedHosts<L> {
         try {
             return Mac.getInstance(HMAC);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has " + HMAC, e);
+            throw new IllegalStateException("algorithm not available: " + HMAC, e);
         }
     }
 
@@ -102,7 +111,7 @@ final class HashedHosts<L> {
             mac.init(salt);
             return mac.doFinal(name);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("any bytes are a key of " + HMAC, e);
+            throw new IllegalStateException("invalid key for " + HMAC, e);
         }
     }
 }

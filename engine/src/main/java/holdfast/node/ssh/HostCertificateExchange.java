@@ -11,8 +11,8 @@ import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.signature.Signature;
 
 /**
- * MINA's key exchange, where a host certificate is checked for its authority's signature only. What it says (hosts,
- * dates, options) is {@link Trust}'s to judge, which knows the name that was asked for.
+ * MINA's key exchange, changed to verify only the CA signature of a host certificate. {@link Trust}, which knows the
+ * requested host name, validates the principals, dates and options.
  */
 final class HostCertificateExchange extends DHGClient {
 
@@ -48,7 +48,7 @@ final class HostCertificateExchange extends DHGClient {
             genuine = signature.verify(session, certificate.getSignature());
         }
         if (!genuine) {
-            String problem = "%s showed a host certificate that its authority did not sign"
+            String problem = "the host certificate of %s has an invalid CA signature"
                     .formatted(ConnectionContext.of(session).host.alias());
             ConnectionContext.of(session).trouble(problem);
             throw new IllegalStateException(problem);

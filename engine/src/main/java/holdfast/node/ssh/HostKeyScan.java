@@ -6,14 +6,18 @@ import java.security.PublicKey;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
-/** One look at one host key of a server. */
+/** A scan for one host key of a server. */
 final class HostKeyScan {
 
     private final String type;
     private final CompletableFuture<PublicKey> key = new CompletableFuture<>();
     private volatile String offered = "";
 
-    /** @param type of the key that is wanted */
+    /**
+     * Creates a scan.
+     *
+     * @param type the requested key type
+     */
     HostKeyScan(String type) {
         this.type = type;
     }
@@ -22,7 +26,7 @@ final class HostKeyScan {
         return type;
     }
 
-    /** Completed with the key when the server has proved that it holds it. */
+    /** Completes with the key once the server has demonstrated possession of it. */
     CompletableFuture<PublicKey> key() {
         return key;
     }
@@ -39,7 +43,7 @@ final class HostKeyScan {
         key.completeExceptionally(new IOException(reason));
     }
 
-    /** Whether the server said which keys it has, and that none is of this type. */
+    /** Whether the server advertised its host key algorithms and none is of this type. */
     boolean isAbsent() {
         return !offered.isEmpty()
                 && Arrays.stream(offered.split(",", -1))
@@ -47,7 +51,7 @@ final class HostKeyScan {
                                 .equals(type));
     }
 
-    /** The algorithms of its keys, as the server lists them. */
+    /** The host key algorithms that the server advertised. */
     String offered() {
         return Clean.line(offered, 300);
     }

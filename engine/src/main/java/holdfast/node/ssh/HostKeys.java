@@ -1,9 +1,9 @@
 package holdfast.node.ssh;
 
-/** What happens when a host shows a key that no known_hosts file has. A changed key is refused in every mode. */
+/** How to treat a host key that is not in any known_hosts file. A changed key is rejected in every mode. */
 public enum HostKeys {
-    /** An unknown host is refused. */
+    /** Reject unknown hosts. */
     STRICT,
-    /** The key of a host that is not known at all is added to known_hosts, as {@code ssh} would. */
+    /** Add the key of a previously unknown host to known_hosts, as {@code ssh} does. */
     ACCEPT_NEW
 }

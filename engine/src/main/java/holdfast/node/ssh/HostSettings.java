@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the command line, the inventory and the ssh configuration say together about one host.
+ * The effective settings for one host, merged from the command line, the inventory and the SSH configuration.
  *
- * @param alias the name as it was given
+ * @param alias the name as given
  * @param host the name or address to connect to
- * @param portConfigured whether the command line, the inventory or the ssh configuration names the port
- * @param from how a connection leaves this machine
- * @param identityFiles the configured key files, or the usual ones
+ * @param portConfigured whether the port is set explicitly in any of these sources
+ * @param from the local end of the connection
+ * @param identityFiles the configured key files, or the defaults
  * @param identitiesConfigured whether {@code identityFiles} were configured
  * @param agent the agent's socket
- * @param jumps the hosts to go through, nearest first
- * @param proxyCommand where a {@code ProxyCommand} stands that is no jump host in other words: it is not run
+ * @param jumps the jump hosts, nearest first
+ * @param proxyCommand the location of a {@code ProxyCommand} that is not equivalent to a jump host; it is never run
  * @param hostKeyAlias in lower case
- * @param hostKeys {@code StrictHostKeyChecking}, where it is one of our modes
- * @param kex algorithm lists as they are written, with {@code + - ^}
+ * @param hostKeys {@code StrictHostKeyChecking}, if it maps to a supported mode
+ * @param kex an algorithm list as written, including {@code + - ^}
  */
 record HostSettings(
         String alias,
@@ -51,10 +51,9 @@ record HostSettings(
         Optional<String> ciphers,
         Optional<String> macs) {
 
-    /** What people name where they want no known_hosts file. */
+    /** The path that users configure to disable the known_hosts file. */
     static final Path NOWHERE = Path.of("/dev/null");
 
-    /** The same host on another port. */
     HostSettings withPort(int other) {
         return new HostSettings(
                 alias,
@@ -87,7 +86,7 @@ record HostSettings(
                 macs);
     }
 
-    /** The name under which known_hosts has the host. */
+    /** The host's name in known_hosts. */
     String knownHostsName() {
         return hostKeyAlias.orElseGet(() -> KnownHosts.nameOf(host, port));
     }

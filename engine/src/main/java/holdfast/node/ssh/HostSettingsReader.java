@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Makes typed settings of what the files and the arguments say for one host. */
+/** Converts the configuration values and arguments for one host to typed settings. */
 final class HostSettingsReader {
 
     private static final List<String> DEFAULT_KEYS =
@@ -23,7 +23,11 @@ final class HostSettingsReader {
     private final String host;
     private final Tokens tokens;
 
-    /** @param host the name or address to connect to */
+    /**
+     * Creates a reader.
+     *
+     * @param host the name or address to connect to
+     */
     HostSettingsReader(Destination destination, String host, SshConfigValues values, Surroundings around)
             throws SshConfigException {
         this.destination = destination;
@@ -59,13 +63,13 @@ final class HostSettingsReader {
             case "any" -> LocalEnd.Family.ANY;
             case "inet" -> LocalEnd.Family.INET;
             case "inet6" -> LocalEnd.Family.INET6;
-            default -> throw line.mistake("is any, inet or inet6, not " + line.value());
+            default -> throw line.mistake("must be any, inet or inet6, not " + line.value());
         };
     }
 
     HostSettings read() throws SshConfigException {
         if (host.isEmpty() || host.startsWith("-") || host.chars().anyMatch(c -> c <= ' ' || c == 127)) {
-            throw new SshConfigException("'%s' is not a host name".formatted(host));
+            throw new SshConfigException("'%s' is not a valid hostname".formatted(host));
         }
         tellWhatIsMissed();
         boolean configured = !values.identities().isEmpty();
@@ -112,12 +116,13 @@ final class HostSettingsReader {
                             .isPresent()
                     && !SshConfigValues.isNone(line.value())
                     && !line.value().equalsIgnoreCase("no")) {
-                around.notices().accept("%s: %s is not used".formatted(line.where(), line.keyword()));
+                around.notices()
+                        .accept("%s: ignoring unsupported SSH option %s".formatted(line.where(), line.keyword()));
             }
         }
     }
 
-    /** As ssh looks for it in known_hosts: in lower case. */
+    /** Returns the alias in lower case, as ssh looks it up in known_hosts. */
     private Optional<String> keyAlias() throws SshConfigException {
         return values.text("hostkeyalias").map(alias -> alias.toLowerCase(Locale.ROOT));
     }
@@ -139,7 +144,7 @@ final class HostSettingsReader {
         return paths;
     }
 
-    /** A setting that names several files. */
+    /** Reads a setting that lists several files. */
     private List<Path> paths(String keyword, List<Path> usual) throws SshConfigException {
         SshConfigLine line = values.line(keyword);
         if (line == null) {
@@ -158,14 +163,14 @@ final class HostSettingsReader {
                 environment.sshDirectory().resolve("known_hosts2"));
         List<Path> paths = paths("userknownhostsfile", usual);
         if (paths.equals(List.of(HostSettings.NOWHERE)) && isUnchecked()) {
-            // Written to switch the check off, which is not honoured: then the keys that the user has count. New ones
-            // still go nowhere.
+            // This combination is meant to disable host key checking, which is not supported, so the user's default
+            // files apply. New keys are still not saved.
             return Stream.concat(paths.stream(), usual.stream()).toList();
         }
         return paths;
     }
 
-    /** ssh expands nothing in these. */
+    /** ssh does not expand tokens in these paths. */
     private List<Path> globalKnownHosts() throws SshConfigException {
         return values.line("globalknownhostsfile") == null
                 ? List.of(Path.of("/etc/ssh/ssh_known_hosts"), Path.of("/etc/ssh/ssh_known_hosts2"))
@@ -182,13 +187,14 @@ final class HostSettingsReader {
         List<Destination> jumps = new ArrayList<>();
         for (String text : tokens.proxy(line.value(), line).split(",", -1)) {
             jumps.add(Destination.parse(text.strip(), destination.configFiles())
-                    .orElseThrow(() -> line.mistake("'%s' is not [user@]host[:port]".formatted(text.strip()))));
+                    .orElseThrow(
+                            () -> line.mistake("'%s' is not in the form [user@]host[:port]".formatted(text.strip()))));
         }
         return jumps;
     }
 
     private List<Destination> commandJump(SshConfigLine line) throws SshConfigException {
-        // The ssh in it knows nothing of our -F.
+        // The nested ssh does not inherit our -F option.
         return ProxyCommands.jump(
                         tokens.proxy(line.rest(), line),
                         host,
@@ -217,11 +223,11 @@ final class HostSettingsReader {
             case "ask" -> Optional.empty();
             case "no", "off", "false" -> {
                 around.notices()
-                        .accept("%s: StrictHostKeyChecking no is not honoured: host keys are always checked"
+                        .accept("%s: ignoring 'StrictHostKeyChecking no': host keys are always verified"
                                 .formatted(line.where()));
                 yield Optional.empty();
             }
-            default -> throw line.mistake("is yes, no, ask or accept-new, not " + line.value());
+            default -> throw line.mistake("must be yes, no, ask or accept-new, not " + line.value());
         };
     }
 

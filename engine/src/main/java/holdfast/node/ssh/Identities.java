@@ -17,20 +17,20 @@ import java.util.function.Consumer;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
 
 /**
- * Decides which keys a host is offered, and in which order. A key named by {@code --private-key} or the inventory is
- * offered alone, as with {@code ssh -o IdentitiesOnly=yes -i}. Otherwise: keys of the agent that are configured for
- * the host, other configured key files, and, unless {@code IdentitiesOnly}, the agent's further keys and the usual key
- * files. Each key's certificate goes before it.
+ * Selects the keys to offer to a host, and their order. A key set by {@code --private-key} or the inventory is the only
+ * one offered, as with {@code ssh -o IdentitiesOnly=yes -i}. Otherwise the order is: agent keys configured for the
+ * host, other configured key files and, unless {@code IdentitiesOnly} is set, the remaining agent keys and the default
+ * key files. A certificate precedes its key.
  */
 final class Identities {
 
-    /** A server's {@code MaxAuthTries} is 6 by default, and Debian 13 shuts an address out after a few failures. */
+    /** {@code MaxAuthTries} defaults to 6, and Debian 13 blocks a source address after a few failures. */
     static final int OFFER_LIMIT = 5;
 
-    /** Somebody may load a key into his agent while a command goes on asking. */
+    /** Cache entries expire because the user may add a key to the agent during a long-running command. */
     private static final Duration LASTS = Duration.ofSeconds(20);
 
-    /** All that the answer depends on: most hosts of a fleet have the same. */
+    /** Everything that the selection depends on; the same for most hosts in a fleet. */
     private record Question(
             List<Path> identityFiles,
             boolean configured,
@@ -54,9 +54,9 @@ final class Identities {
     }
 
     /**
-     * The keys for a host.
+     * Returns the keys for a host.
      *
-     * @throws KeyFile.Unusable when the one key that was asked for cannot be used
+     * @throws KeyFile.Unusable if the explicitly requested key cannot be used
      */
     List<Identity> of(HostSettings host, Optional<Path> explicit, int limit) throws KeyFile.Unusable {
         Question question = new Question(
@@ -71,7 +71,7 @@ final class Identities {
         if (known == null || System.nanoTime() - known.at() > LASTS.toNanos()) {
             Agent agent = agent(host);
             known = new Found(look(host, explicit, limit, agent), System.nanoTime());
-            // An agent that did not answer now may do so for the next host.
+            // An agent that did not respond may respond for the next host.
             if (host.agent().isEmpty() || agent.maybe().isPresent()) {
                 found.put(question, known);
             }
@@ -79,7 +79,7 @@ final class Identities {
         return known.identities();
     }
 
-    /** The first key for a host that the node's files list, and that needs no passphrase or touch. */
+    /** Returns the first key for a host that the node authorizes and that needs no passphrase or touch. */
     Optional<Identity> listed(HostSettings host, Optional<Path> explicit, LoginTest test) {
         try {
             return of(host, explicit, Integer.MAX_VALUE).stream()
@@ -99,7 +99,7 @@ final class Identities {
             KeyFile file = file(explicit.get());
             PublicKey key = file.publicKey();
             if (!agent.has(key)) {
-                // Asked for now, while no server's clock is running.
+                // Prompt for the passphrase now, before the server's login timer starts.
                 file.pair();
             }
             offer(host, file, key, agent, offers);
@@ -137,7 +137,7 @@ final class Identities {
         return limited(offers, limit);
     }
 
-    /** Why key files of a host are there and were not used. */
+    /** Returns the reasons why existing key files for a host were not used. */
     List<String> troubles(HostSettings host) {
         return host.identityFiles().stream()
                 .flatMap(file -> Optional.ofNullable(troubles.get(file)).stream())
@@ -153,7 +153,7 @@ final class Identities {
             try {
                 byte[] publicHalf = KeyFile.publicFileBlob(path);
                 if (publicHalf != null) {
-                    // IdentityFile may name the public half of a key that only the agent holds.
+                    // IdentityFile may name the public key of a private key that only the agent holds.
                     candidates.add(new Candidate(file, Blobs.decode(publicHalf)));
                 } else if (file.exists()) {
                     candidates.add(new Candidate(file, file.publicKey()));
@@ -165,9 +165,9 @@ final class Identities {
                 }
             } catch (KeyFile.Unusable e) {
                 troubles.put(path, e.why());
-                notices.accept(e.why() + ": the key is not used");
+                notices.accept(e.why() + "; skipping this key");
             } catch (GeneralSecurityException e) {
-                notices.accept("%s is of a type that is not supported: the key is not used".formatted(path));
+                notices.accept("skipping key %s: unsupported key type".formatted(path));
             }
         }
         return candidates;
@@ -191,7 +191,7 @@ final class Identities {
                                     : rename(Identity.ofFile(file, certificate), name + "-cert")));
         }
         if (!agentSigns && Blobs.typeOf(blob).startsWith("sk-")) {
-            notices.accept("%s lives on a security key: load it into an ssh-agent to use it".formatted(file.path()));
+            notices.accept("%s is backed by a security key: add it to ssh-agent to use it".formatted(file.path()));
             return;
         }
         offers.add(agentSigns ? Identity.ofAgent(agent.client(), name, blob, key) : Identity.ofFile(file, key));
@@ -201,7 +201,7 @@ final class Identities {
         return new Identity(name, identity.offered(), identity.unattended(), identity.signer());
     }
 
-    /** The certificate in a file, if it is for this key and may be used now. */
+    /** Returns the certificate in a file if it belongs to this key and is currently valid. */
     private Optional<OpenSshCertificate> certificate(Path path, byte[] blob) {
         byte[] content = KeyFile.publicFileBlob(path);
         if (content == null) {
@@ -213,16 +213,16 @@ final class Identities {
                 return Optional.empty();
             }
             if (certificate.getType() != OpenSshCertificate.Type.USER) {
-                notices.accept("certificate %s is not for users: it is not used".formatted(path));
+                notices.accept("skipping certificate %s: not a user certificate".formatted(path));
                 return Optional.empty();
             }
             if (!OpenSshCertificate.isValidNow(certificate)) {
-                notices.accept("certificate %s is expired or not valid yet: it is not used".formatted(path));
+                notices.accept("skipping certificate %s: expired or not yet valid".formatted(path));
                 return Optional.empty();
             }
             return Optional.of(certificate);
         } catch (GeneralSecurityException e) {
-            notices.accept("certificate %s is of a type that is not supported: it is not used".formatted(path));
+            notices.accept("skipping certificate %s: unsupported key type".formatted(path));
             return Optional.empty();
         }
     }
@@ -231,7 +231,7 @@ final class Identities {
         if (offers.size() <= limit) {
             return List.copyOf(offers);
         }
-        notices.accept("only the first %d of %d keys are offered: name the right one with --private-key or IdentityFile"
+        notices.accept("offering only the first %d of %d SSH keys: select a key with --private-key or IdentityFile"
                 .formatted(limit, offers.size()));
         return List.copyOf(offers.subList(0, limit));
     }
@@ -248,13 +248,13 @@ final class Identities {
         try {
             return new Agent(Optional.of(client), client.keys());
         } catch (IOException | RuntimeException e) {
-            notices.accept("the ssh-agent at %s is not used: %s"
+            notices.accept("cannot use the ssh-agent at %s: %s"
                     .formatted(host.agent().get(), Clean.line(String.valueOf(e.getMessage()), 200)));
             return new Agent(Optional.empty(), List.of());
         }
     }
 
-    /** What the agent held when it was asked. */
+    /** A snapshot of the agent's keys. */
     private record Agent(Optional<AgentClient> maybe, List<AgentClient.Key> keys) {
 
         AgentClient client() {

@@ -18,19 +18,19 @@ import org.apache.sshd.common.signature.Signature;
 import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 
 /**
- * One key, or certificate with its key, that can be offered.
+ * A key, or a certificate with its key, that can be offered to a server.
  *
- * @param name how messages call it
- * @param offered what the server is shown: a public key or a certificate
- * @param signer makes the signature when the server has accepted it
+ * @param name the name used in messages
+ * @param offered the public key or certificate sent to the server
+ * @param signer creates the signature once the server has accepted the key
  * @param unattended whether it signs without a passphrase or a touch
  */
 record Identity(String name, PublicKey offered, BooleanSupplier unattended, Signer signer)
         implements PublicKeyIdentity {
 
-    /** Signs, and may ask or wait for a person. */
+    /** Creates signatures; may prompt or wait for the user. */
     interface Signer {
-        /** The signature in SSH's wire form, its algorithm first. */
+        /** Returns the signature in SSH wire format, starting with its algorithm. */
         byte[] sign(SessionContext session, String algorithm, byte[] data) throws Exception;
     }
 
@@ -53,7 +53,7 @@ record Identity(String name, PublicKey offered, BooleanSupplier unattended, Sign
                 file.path().getFileName().toString(), offered, file::isUnlocked, (session, algorithm, data) -> {
                     Signature signature = NamedFactory.create(SIGNATURES, algorithm);
                     if (signature == null) {
-                        throw new IllegalStateException("no signature " + algorithm);
+                        throw new IllegalStateException("unsupported signature algorithm " + algorithm);
                     }
                     signature.initSigner(session, file.pair().getPrivate());
                     signature.update(session, data);
@@ -72,7 +72,7 @@ record Identity(String name, PublicKey offered, BooleanSupplier unattended, Sign
                 });
     }
 
-    /** Whether the node's files list this key, or the authority and a principal of this certificate. */
+    /** Whether the node authorizes this key, or the CA and a principal of this certificate. */
     boolean isListedIn(LoginTest test) {
         return offered instanceof OpenSshCertificate certificate
                 ? test.authorities().contains(Blobs.fingerprint(certificate.getCaPubKey()))
@@ -81,7 +81,7 @@ record Identity(String name, PublicKey offered, BooleanSupplier unattended, Sign
                 : test.keys().contains(Blobs.fingerprint(offered));
     }
 
-    /** As in {@code id_ed25519 SHA256:…}. */
+    /** Returns a description such as {@code id_ed25519 SHA256:…}. */
     String description() {
         return name + " " + Blobs.fingerprint(offered);
     }

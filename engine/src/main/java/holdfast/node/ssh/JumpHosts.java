@@ -12,39 +12,39 @@ import org.apache.sshd.client.session.ClientSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jump hosts of a run: one connection to each, kept until the end. One that cannot be reached is not tried
- * again, so that a fleet behind it does not knock a hundred times.
+ * The jump hosts of a run, with one connection each that stays open until the run ends. An unreachable jump host is not
+ * retried for every node behind it.
  */
 final class JumpHosts {
 
     private final Opener opener;
 
-    /** By the way to it: targets whose configurations get in differently, or trust other keys, share no connection. */
+    /** Keyed by route, so that targets with different credentials or trusted keys do not share a connection. */
     private final Map<List<HostSettings>, CompletableFuture<Jump>> jumps = new HashMap<>();
 
     JumpHosts(Opener opener) {
         this.opener = opener;
     }
 
-    /** Opens a session to a jump host, itself perhaps through another. */
+    /** Opens a session to a jump host, possibly through another jump host. */
     interface Opener {
         Opened open(HostSettings host, @Nullable Jump via) throws NodeException;
     }
 
-    /** A session and what was noted about it. */
+    /** A session and its context. */
     record Opened(ClientSession session, ConnectionContext context) {}
 
     /** A connected jump host. */
     record Jump(HostSettings host, ClientSession session, ConnectionContext context, Tunnels tunnels) {}
 
-    /** The last jump host of a chain, connected. */
+    /** Connects through a chain and returns its last jump host. */
     Jump through(List<HostSettings> chain) throws NodeException, InterruptedException {
         Jump last = null;
         for (int i = 1; i <= chain.size(); i++) {
             last = connected(List.copyOf(chain.subList(0, i)), last);
         }
         if (last == null) {
-            throw new IllegalArgumentException("an empty chain");
+            throw new IllegalArgumentException("empty jump host chain");
         }
         return last;
     }
@@ -95,7 +95,7 @@ final class JumpHosts {
                 && !future.join().session().isOpen();
     }
 
-    /** The jump hosts on the way to a host, nearest first. */
+    /** Returns the jump hosts on the route to a host, nearest first. */
     static List<HostSettings> chain(HostSettings target, SshConfigs configs)
             throws SshConfigException, InterruptedException {
         List<HostSettings> chain = new ArrayList<>();
@@ -108,17 +108,17 @@ final class JumpHosts {
             throws SshConfigException, InterruptedException {
         if (depth > 8) {
             throw new SshConfigException(
-                    "ProxyJump of %s leads through more than 8 hosts, or in a circle".formatted(target.alias()));
+                    "ProxyJump for %s contains a loop or more than 8 hops".formatted(target.alias()));
         }
         boolean nearest = true;
         for (Destination hop : jumps) {
             HostSettings settings = configs.resolve(hop);
             if (settings.host().equalsIgnoreCase(target.host()) && settings.port() == target.port()) {
-                // "Host *" with a ProxyJump covers the jump host too.
+                // A ProxyJump under "Host *" also matches the jump host itself.
                 continue;
             }
             if (nearest) {
-                // As ssh -J does: only the nearest one's own ProxyJump counts.
+                // As with ssh -J, only the first hop's own ProxyJump applies.
                 extend(chain, settings, settings.jumps(), configs, depth + 1);
                 nearest = false;
             }

@@ -26,8 +26,8 @@ import org.apache.sshd.common.util.security.SecurityUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One private key file of the user, shared by all connections of a run: read, and its passphrase asked for, at
- * most once. The passphrase is asked for when a server has accepted the public key, not before.
+ * A private key file, shared by all connections of a run. It is read and decrypted at most once. The passphrase prompt
+ * appears only after a server has accepted the public key.
  */
 final class KeyFile {
 
@@ -51,7 +51,7 @@ final class KeyFile {
         this.asker = asker;
     }
 
-    /** Why a key file cannot be used, a sentence. */
+    /** A key file cannot be used. The message is a complete sentence. */
     static final class Unusable extends Exception {
 
         private static final long serialVersionUID = 1L;
@@ -69,12 +69,12 @@ final class KeyFile {
         return path;
     }
 
-    /** Whether there is such a file at all, also one in a directory that is closed to us. */
+    /** Whether the file exists or may exist in a directory that we cannot access. */
     boolean exists() {
         return !Files.notExists(path);
     }
 
-    /** The public half, from the key file, the {@code .pub} beside it, or, for old formats, by decrypting. */
+    /** Returns the public key from the key file or its {@code .pub} file or, for legacy formats, by decrypting. */
     PublicKey publicKey() throws Unusable {
         lock.lock();
         try {
@@ -89,7 +89,7 @@ final class KeyFile {
         }
     }
 
-    /** The whole key; asks for its passphrase when it has one. */
+    /** Returns the key pair, prompting for the passphrase if necessary. */
     KeyPair pair() throws Unusable {
         lock.lock();
         try {
@@ -111,7 +111,7 @@ final class KeyFile {
         }
     }
 
-    /** Whether {@link #pair} succeeds without asking for a passphrase. */
+    /** Whether {@link #pair} succeeds without prompting for a passphrase. */
     boolean isUnlocked() {
         lock.lock();
         try {
@@ -133,11 +133,11 @@ final class KeyFile {
         try {
             return blob == null ? pair().getPublic() : Blobs.decode(blob);
         } catch (GeneralSecurityException e) {
-            throw new Unusable("private key %s is of a type that is not supported".formatted(path));
+            throw new Unusable("private key %s has an unsupported type".formatted(path));
         }
     }
 
-    /** The content of the file, when it is one that ssh would use too. */
+    /** Returns the file's content if ssh would also accept the file. */
     private String content() throws Unusable {
         if (text != null) {
             return text;
@@ -145,14 +145,13 @@ final class KeyFile {
         try {
             PosixFileAttributes attributes = Files.readAttributes(path, PosixFileAttributes.class);
             if (!attributes.isRegularFile()) {
-                throw new Unusable("private key %s is not a file".formatted(path));
+                throw new Unusable("private key %s is not a regular file".formatted(path));
             }
             Set<PosixFilePermission> modes = attributes.permissions();
-            // As in OpenSSH's sshkey_perm_ok: who gives others' keys to this user is not judged. systemd's credentials
-            // are
-            // such files, with a group's bits that are the mask of their access list.
+            // As in OpenSSH's sshkey_perm_ok, permissions are not checked on keys owned by another user. systemd
+            // credentials are such files: their group bits are the ACL mask.
             if (modes.stream().anyMatch(mode -> !mode.name().startsWith("OWNER_")) && isOwn()) {
-                throw new Unusable("permissions %s of private key %s are too open: chmod 600 %s"
+                throw new Unusable("permissions %s for private key %s are too open; run: chmod 600 %s"
                         .formatted(octal(modes), path, path));
             }
             if (attributes.size() > SIZE_LIMIT) {
@@ -164,9 +163,9 @@ final class KeyFile {
         } catch (NoSuchFileException e) {
             throw new Unusable("private key %s does not exist".formatted(path));
         } catch (AccessDeniedException e) {
-            throw new Unusable("private key %s cannot be read: permission denied".formatted(path));
+            throw new Unusable("cannot read private key %s: permission denied".formatted(path));
         } catch (IOException e) {
-            throw new Unusable("private key %s cannot be read: %s".formatted(path, e));
+            throw new Unusable("cannot read private key %s: %s".formatted(path, e));
         }
     }
 
@@ -181,20 +180,20 @@ final class KeyFile {
                     return found;
                 }
             }
-            throw new Unusable("%s holds no private key that can be understood".formatted(path));
+            throw new Unusable("%s does not contain a valid private key".formatted(path));
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             if (passphrases.noAnswer != null) {
-                throw new Unusable("private key %s needs its passphrase, and %s: load it into an ssh-agent with ssh-add"
+                throw new Unusable("private key %s requires a passphrase, but %s: add the key to ssh-agent with ssh-add"
                         .formatted(path, passphrases.noAnswer));
             }
             throw new Unusable(
                     passphrases.asked > 0
-                            ? "the passphrase given for private key %s is wrong".formatted(path)
-                            : "%s holds no private key that can be understood: %s".formatted(path, e.getMessage()));
+                            ? "incorrect passphrase for private key %s".formatted(path)
+                            : "%s does not contain a valid private key: %s".formatted(path, e.getMessage()));
         }
     }
 
-    /** Asks up to three times. */
+    /** Prompts up to three times. */
     private final class Passphrases implements FilePasswordProvider {
 
         private int asked;
@@ -227,7 +226,7 @@ final class KeyFile {
         }
     }
 
-    /** An OpenSSH private key begins with its public key in the clear. */
+    /** An OpenSSH private key starts with its unencrypted public key. */
     private static byte @Nullable [] openSshPublicBlob(String content) {
         String begin = "-----BEGIN OPENSSH PRIVATE KEY-----";
         int start = content.indexOf(begin);
@@ -248,7 +247,7 @@ final class KeyFile {
         }
     }
 
-    /** The key of the first line of a public key or certificate file. */
+    /** Returns the first key in a public key or certificate file. */
     static byte @Nullable [] publicFileBlob(Path file) {
         try {
             if (!Files.isRegularFile(file) || Files.size(file) > SIZE_LIMIT) {

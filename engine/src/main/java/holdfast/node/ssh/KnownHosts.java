@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * One known_hosts file. Reading it only sorts its lines by their host field; a line is taken apart when its host is
- * asked for, so that a long file costs little.
+ * A known_hosts file. Reading only indexes the lines by host field; a line is parsed when its host is looked up, so
+ * large files are cheap.
  */
 final class KnownHosts {
 
@@ -36,7 +36,7 @@ final class KnownHosts {
         this.file = file;
     }
 
-    /** What a line says about its key. */
+    /** The marker at the start of a line. */
     enum Marker {
         PLAIN,
         AUTHORITY,
@@ -44,9 +44,9 @@ final class KnownHosts {
     }
 
     /**
-     * One line that applies to a host.
+     * A line that applies to a host.
      *
-     * @param blob the key in SSH's wire form
+     * @param blob the key in SSH wire format
      */
     record Entry(Marker marker, String type, byte[] blob, Path file, int line) {
 
@@ -57,20 +57,20 @@ final class KnownHosts {
 
     private record Raw(Marker marker, String hosts, String key, int line) {}
 
-    /** The name of a host in known_hosts: with its port unless that is 22, and in lower case. */
+    /** Returns a host's name in known_hosts: in lower case, with the port unless it is 22. */
     static String nameOf(String host, int port) {
         String lower = host.toLowerCase(Locale.ROOT);
         return port == 22 ? lower : "[%s]:%d".formatted(lower, port);
     }
 
-    /** Reads a file; one that does not exist is empty. */
+    /** Reads a file; a missing file is treated as empty. */
     static KnownHosts read(Path file) throws IOException {
         KnownHosts known = new KnownHosts(file);
         try {
             if (Files.size(file) > SIZE_LIMIT) {
-                throw new IOException("larger than 64 MiB");
+                throw new IOException("the file is larger than 64 MiB");
             }
-            // Bytes as they are: a line that is not ASCII can still be skipped without harm.
+            // Decode byte by byte, so that non-ASCII lines can be skipped safely.
             known.index(new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1));
         } catch (NoSuchFileException e) {
             return known;
@@ -78,7 +78,7 @@ final class KnownHosts {
         return known;
     }
 
-    /** Lines that stand in no file here; {@code place} is where they came from. */
+    /** Parses text that is not from a local file; {@code place} is its origin. */
     static KnownHosts of(String text, Path place) {
         KnownHosts known = new KnownHosts(place);
         known.index(text);
@@ -101,7 +101,7 @@ final class KnownHosts {
         return file;
     }
 
-    /** The lines that apply to a name, in their order. */
+    /** Returns the lines that apply to a name, in file order. */
     List<Entry> find(String name) {
         List<Raw> found = new ArrayList<>(hashed.find(name));
         lock.lock();
@@ -121,7 +121,7 @@ final class KnownHosts {
                 .toList();
     }
 
-    /** Appends a line as {@code ssh} would; the file and its directory are made when they are missing. */
+    /** Appends a line as {@code ssh} does, creating the file and its directory if necessary. */
     void add(String name, String type, byte[] blob, boolean hash) throws IOException {
         String host = hash ? HashedHosts.hash(name) : name;
         String line = host + " " + type + " " + Base64.getEncoder().encodeToString(blob);
@@ -144,7 +144,7 @@ final class KnownHosts {
                     channel.read(last, size - 1);
                     open = last.get(0) != '\n';
                 }
-                // One write at the end, so that another program's line cannot come between.
+                // Append in a single write, so that another program's line cannot be interleaved.
                 ByteBuffer bytes = StandardCharsets.ISO_8859_1.encode((open ? "\n" : "") + line + "\n");
                 channel.position(size);
                 while (bytes.hasRemaining()) {
@@ -194,7 +194,8 @@ final class KnownHosts {
         }
         for (String name : names) {
             List<Raw> same = exact.computeIfAbsent(name.toLowerCase(Locale.ROOT), key -> new ArrayList<>(2));
-            // A line may name a host twice; looking through all of them would take a hostile file's square.
+            // A line may list a host twice. Check only the last entry: a full search would be quadratic on a malicious
+            // file.
             if (same.isEmpty() || !same.get(same.size() - 1).equals(raw)) {
                 same.add(raw);
             }
@@ -208,7 +209,7 @@ final class KnownHosts {
         }
         try {
             byte[] blob = Base64.getDecoder().decode(words[1]);
-            // The type is said twice; a line where the two differ is no key.
+            // The blob repeats the type; if the two differ, the line is invalid.
             return Blobs.typeOf(blob).equals(words[0])
                     ? List.of(new Entry(raw.marker, words[0], blob, file, raw.line))
                     : List.of();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** The keys that text in the format of {@code known_hosts} (sshd(8)) gives to a name, hashed names included. */
+/** Looks up host keys in text in {@code known_hosts} format (sshd(8)), including hashed names. */
 public final class KnownKeys {
 
     private final KnownHosts lines;
@@ -19,17 +19,17 @@ public final class KnownKeys {
         this.lines = lines;
     }
 
-    /** Lines that somebody sent; damaged ones are no keys. */
+    /** Parses text received from elsewhere, ignoring malformed lines. */
     public static KnownKeys of(String text) {
         return new KnownKeys(KnownHosts.of(text, Path.of("known_hosts")));
     }
 
-    /** A file; one that does not exist has no keys. */
+    /** Reads a file; a missing file has no keys. */
     public static KnownKeys read(Path file) throws IOException {
         return new KnownKeys(KnownHosts.read(file));
     }
 
-    /** Whether a line says that nobody may trust this key for that name any more. */
+    /** Whether this key is marked as revoked for the name. */
     public boolean revokes(String name, HostKey key) {
         return lines.find(name).stream()
                 .filter(entry -> entry.marker() == KnownHosts.Marker.REVOKED)
@@ -38,11 +38,11 @@ public final class KnownKeys {
                         .isPresent());
     }
 
-    /** The keys of a name, those that are revoked left out. Names are compared in lower case, as ssh does. */
+    /** Returns the keys for a name, excluding revoked ones. Like ssh, compares names in lower case. */
     public List<HostKey> keysOf(String name) {
         List<KnownHosts.Entry> entries = new ArrayList<>(lines.find(name.toLowerCase(Locale.ROOT)));
         if (!name.equals(name.toLowerCase(Locale.ROOT))) {
-            // What others than ssh have hashed.
+            // Other tools may have hashed the name without converting it to lower case.
             entries.addAll(lines.find(name));
         }
         Set<HostKey> keys = new LinkedHashSet<>();
@@ -52,7 +52,7 @@ public final class KnownKeys {
                 case PLAIN -> HostKey.of(entry.type(), entry.blob()).ifPresent(keys::add);
                 case REVOKED -> HostKey.of(entry.type(), entry.blob()).ifPresent(revoked::add);
                 case AUTHORITY -> {
-                    // A key for certificates is no host's.
+                    // A CA key is not a host key.
                 }
             }
         }

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a connection leaves this machine.
+ * The local end of a connection.
  *
  * @param family {@code AddressFamily}
  * @param address {@code BindAddress}
- * @param networkInterface {@code BindInterface}, which ssh takes for one of its addresses, too
+ * @param networkInterface {@code BindInterface}, which ssh also resolves to one of the interface's addresses
  */
 record LocalEnd(Family family, Optional<String> address, Optional<String> networkInterface) {
 
@@ -32,7 +32,7 @@ record LocalEnd(Family family, Optional<String> address, Optional<String> networ
             this.kind = kind;
         }
 
-        /** Nothing for any, else the name with a blank behind it. */
+        /** The family's name with a trailing space; empty for any family. */
         String label() {
             return label;
         }
@@ -42,14 +42,17 @@ record LocalEnd(Family family, Optional<String> address, Optional<String> networ
         }
     }
 
-    /** What was asked for, for messages. */
+    /** The configured setting, for messages. */
     String text() {
         return address.map(value -> "BindAddress " + value)
                 .or(() -> networkInterface.map(value -> "BindInterface " + value))
                 .orElse("any address");
     }
 
-    /** The interface's address for a way to another one; those that lead nowhere else are the last choice. */
+    /**
+     * Returns the interface's address for connecting to a remote address. Loopback and link-local addresses are the
+     * last choice.
+     */
     static Optional<InetAddress> of(String networkInterface, InetAddress remote) throws SocketException {
         NetworkInterface found = NetworkInterface.getByName(networkInterface);
         if (found == null || !found.isUp()) {

@@ -13,8 +13,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of {@code Match exec}, run as ssh runs them: by the user's shell, without input, their output shown to
- * nobody. Each distinct one runs once, however many hosts ask.
+ * Runs {@code Match exec} commands as ssh does: in the user's shell, with no input and with output discarded. Each
+ * distinct command runs once, regardless of the number of hosts.
  */
 final class MatchCommands {
 
@@ -29,7 +29,7 @@ final class MatchCommands {
         this.limit = limit;
     }
 
-    /** One command's answer, from the first who asked. */
+    /** The cached result of a command. */
     private static final class Answer {
         private final ReentrantLock lock = new ReentrantLock();
         private @Nullable Boolean succeeded;
@@ -61,7 +61,7 @@ final class MatchCommands {
     private boolean run(String command, SshConfigLine line) throws SshConfigException, InterruptedException {
         String shell = environment.variable().apply("SHELL").orElse(USUAL_SHELL);
         if (!Files.isExecutable(Path.of(shell))) {
-            throw line.mistake("exec needs the shell %s, which cannot be run: set SHELL".formatted(shell));
+            throw line.mistake("exec: cannot run the shell %s: set SHELL to a valid shell".formatted(shell));
         }
         ProcessBuilder program = new ProcessBuilder(shell, "-c", command)
                 .redirectInput(new File("/dev/null"))
@@ -70,10 +70,10 @@ final class MatchCommands {
         try (Subprocess process = Subprocess.start(program)) {
             return process.waitFor(limit) == 0;
         } catch (TimeoutException e) {
-            throw line.mistake("exec did not finish within %s: run its command by hand, or end it with timeout(1)"
+            throw line.mistake("exec timed out after %s: test the command manually, or limit it with timeout(1)"
                     .formatted(SshConnector.seconds(limit)));
         } catch (IOException e) {
-            throw line.mistake("exec cannot be run: " + e.getMessage());
+            throw line.mistake("exec failed to start: " + e.getMessage());
         }
     }
 }

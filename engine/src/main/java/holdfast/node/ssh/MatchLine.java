@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** One {@code Match} line, criterion by criterion as ssh reads it. */
+/** A {@code Match} line, evaluated criterion by criterion as ssh does. */
 final class MatchLine {
 
     private final SshConfigLine line;
@@ -19,9 +19,11 @@ final class MatchLine {
     private boolean finalPassWanted;
 
     /**
-     * @param state what the configuration says so far
-     * @param tag {@code Tag}, or nothing
-     * @param finalPass whether the files are read again
+     * Creates an evaluator for one line.
+     *
+     * @param state the configuration values so far
+     * @param tag the {@code Tag} value, or empty
+     * @param finalPass whether this is the final pass over the files
      */
     MatchLine(SshConfigLine line, Tokens state, String tag, boolean finalPass, Surroundings around) {
         this.line = line;
@@ -31,7 +33,7 @@ final class MatchLine {
         this.around = around;
     }
 
-    /** Whether the line wants the files to be read once more. */
+    /** Whether the line requests a final pass over the files. */
     boolean wantsFinalPass() {
         return finalPassWanted;
     }
@@ -39,12 +41,12 @@ final class MatchLine {
     /**
      * Whether all criteria are met.
      *
-     * @param reachable whether the file with this line applies at all: if not, the line is only checked
+     * @param reachable whether the file containing this line applies; if not, only the syntax is checked
      */
     boolean matches(boolean reachable) throws SshConfigException, InterruptedException {
         List<String> words = line.words();
         if (words.isEmpty()) {
-            throw line.mistake("needs a criterion such as: host NAME");
+            throw line.mistake("requires a criterion, such as: host NAME");
         }
         boolean result = reachable;
         int criteria = 0;
@@ -66,18 +68,18 @@ final class MatchLine {
                 continue;
             }
             if (equals <= 0 && i + 1 == words.size()) {
-                throw line.mistake("%s needs a value".formatted(criterion));
+                throw line.mistake("%s requires a value".formatted(criterion));
             }
             String value = equals > 0 ? word.substring(equals + 1) : words.get(++i);
             if (value.isEmpty() && !criterion.equals("tagged") && !criterion.equals("command")) {
-                throw line.mistake("%s needs a value".formatted(criterion));
+                throw line.mistake("%s requires a value".formatted(criterion));
             }
             result = meets(criterion, value, negated, result);
         }
         return result;
     }
 
-    /** The result so far, and this criterion. */
+    /** Combines the result so far with this criterion. */
     private boolean meets(String criterion, String value, boolean negated, boolean result)
             throws SshConfigException, InterruptedException {
         boolean hit = switch (criterion) {
@@ -86,18 +88,18 @@ final class MatchLine {
             case "user" -> isListed(state.user(), value);
             case "localuser" -> isListed(state.environment().user(), value);
             case "tagged" -> tag.isEmpty() ? value.isEmpty() : isListed(tag, value);
-            // What runs on a node is a command of ours.
+            // holdfast only runs commands on a node.
             case "sessiontype" -> isListed("exec", value);
             case "localnetwork" -> isLocal(value);
             case "exec" -> {
                 String command = state.command(value, line);
-                // Not run where a criterion before it has failed.
+                // Not run if an earlier criterion has failed.
                 yield result && around.commands().succeeds(command, line);
             }
             case "version", "command" -> {
                 if (result) {
                     around.notices()
-                            .accept("%s: Match %s is not supported: the block is skipped"
+                            .accept("%s: Match %s is not supported: skipping the block"
                                     .formatted(line.where(), criterion));
                 }
                 yield negated;
@@ -118,21 +120,21 @@ final class MatchLine {
             boolean found = false;
             for (String network : networks.split(",", -1)) {
                 String[] parts = network.split("/", 2);
-                // Only what is written as an address: whatever else there is, the name service would be asked for.
+                // Accept only address literals; anything else would trigger a DNS lookup.
                 Optional<InetAddress> base = Cidr.address(parts[0]);
                 if (base.isEmpty() || (parts.length > 1 && !parts[1].matches("\\d{1,3}"))) {
-                    throw line.mistake("localnetwork is a list such as 192.0.2.0/24, not " + network);
+                    throw line.mistake("localnetwork must be a list of networks such as 192.0.2.0/24, not " + network);
                 }
                 byte[] bytes = base.get().getAddress();
                 int bits = parts.length == 1 ? 8 * bytes.length : Integer.parseInt(parts[1]);
                 if (bits > 8 * bytes.length) {
-                    throw line.mistake("localnetwork has a network with too many bits: " + network);
+                    throw line.mistake("localnetwork has an invalid prefix length: " + network);
                 }
                 found |= addresses.stream().anyMatch(address -> isWithin(address.getAddress(), bytes, bits));
             }
             return found;
         } catch (SocketException e) {
-            throw line.mistake("localnetwork: this machine's addresses cannot be read: " + e.getMessage());
+            throw line.mistake("localnetwork: cannot read this machine's addresses: " + e.getMessage());
         }
     }
 

@@ -24,7 +24,7 @@ final class Patterns {
         return found;
     }
 
-    /** A comma list over host names, which have no case. */
+    /** Matches a host name against a comma-separated list, ignoring case. */
     static boolean matchesHost(String host, String commaList) {
         return matchesList(
                 host.toLowerCase(Locale.ROOT),

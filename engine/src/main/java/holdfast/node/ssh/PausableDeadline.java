@@ -7,7 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A deadline that stands still while a person is being asked. */
+/** A deadline that is paused while the user is being prompted. */
 final class PausableDeadline {
 
     private final long limit;
@@ -20,7 +20,7 @@ final class PausableDeadline {
         this.limit = limit.toNanos();
     }
 
-    /** Runs something that may wait for a person. */
+    /** Runs a task that may wait for the user. */
     <T> T pausedWhile(Callable<T> work) throws Exception {
         pause();
         try {
@@ -42,20 +42,19 @@ final class PausableDeadline {
         }
     }
 
-    /** Begins anew. */
     synchronized void restart() {
         start = System.nanoTime();
         paused = 0;
     }
 
-    /** Never less than nothing. */
+    /** The remaining time, never negative. */
     synchronized Duration left() {
         long now = System.nanoTime();
         long waiting = pauses > 0 ? now - pauseStart : 0;
         return Duration.ofNanos(Math.max(0, limit - (now - start - paused - waiting)));
     }
 
-    /** Waits for a result; reacts to interrupts, which MINA's own waiting does not. */
+    /** Waits for a result. Unlike MINA's own wait methods, this is interruptible. */
     <T> T await(CompletableFuture<T> future) throws InterruptedException, ExecutionException, TimeoutException {
         while (true) {
             long nanos = left().toNanos();
@@ -68,7 +67,7 @@ final class PausableDeadline {
             try {
                 return future.get(nanos, TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
-                // Perhaps it stood still meanwhile.
+                // The deadline may have been paused in the meantime.
             }
         }
     }

@@ -4,35 +4,35 @@ import holdfast.node.Secret;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Asks the person at the terminal for secrets. The SSH layer calls it from one thread at a time. */
+/** Prompts the user for secrets. The SSH layer calls it from one thread at a time. */
 public interface Prompter {
 
     /**
-     * The password of a login such as {@code root@pve1}; asked once per user and run.
+     * Prompts for the password of a login such as {@code root@pve1}, once per user and run.
      *
-     * @throws IOException when nobody can be asked; the message says why
+     * @throws IOException if prompting is not possible; the message says why
      */
     Secret password(String login) throws IOException;
 
     /**
-     * The passphrase of a key file.
+     * Prompts for the passphrase of a key file.
      *
      * @param attempt 1, 2 or 3
-     * @throws IOException when nobody can be asked; the message says why
+     * @throws IOException if prompting is not possible; the message says why
      */
     Secret passphrase(Path keyFile, int attempt) throws IOException;
 
-    /** Never asks. */
+    /** Returns a prompter that always fails. */
     static Prompter none() {
         return new Prompter() {
             @Override
             public Secret password(String login) throws IOException {
-                throw new IOException("prompts are switched off");
+                throw new IOException("prompts are disabled");
             }
 
             @Override
             public Secret passphrase(Path keyFile, int attempt) throws IOException {
-                throw new IOException("prompts are switched off");
+                throw new IOException("prompts are disabled");
             }
         };
     }

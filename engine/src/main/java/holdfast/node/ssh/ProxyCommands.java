@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a {@code ProxyCommand} that is a jump host in other words, {@code ssh -W %h:%p JUMPHOST}, from all others. */
+/** Recognizes a {@code ProxyCommand} that is equivalent to a jump host: {@code ssh -W %h:%p JUMPHOST}. */
 final class ProxyCommands {
 
     private ProxyCommands() {}
 
     /**
-     * The jump host of a command whose tokens are expanded; nothing for a command that does anything else.
+     * Returns the jump host of a command with expanded tokens; empty if the command does anything else.
      *
-     * @param usual the files that a call of ssh reads without {@code -F}
+     * @param usual the files that ssh reads without {@code -F}
      */
     static Optional<Destination> jump(
             String command, String host, int port, SshConfigLine line, SshEnvironment environment, List<Path> usual)
@@ -39,14 +39,14 @@ final class ProxyCommands {
                         arguments.operands().get(0), arguments.configFiles().orElse(usual))
                 .map(found -> new Destination(
                         found.host(),
-                        // As with ssh, -l wins over USER@ and -p over a port in an address.
+                        // As with ssh, -l overrides USER@ and -p overrides a port in the address.
                         found.user().filter(user -> !arguments.has("user")),
                         arguments.has("port") ? OptionalInt.empty() : found.port(),
                         arguments,
                         found.configFiles()));
     }
 
-    /** A command's words as a shell takes them; null where it would do more than to split them. */
+    /** Splits a command into words as a shell does; null if the shell would do more than word splitting. */
     private static @Nullable List<String> words(String command) {
         String text = command.strip().replaceFirst("\\s2>\\s*/dev/null$", "");
         List<String> words = new ArrayList<>();

@@ -16,8 +16,8 @@ import org.apache.sshd.common.util.buffer.Buffer;
 import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 
 /**
- * MINA's public key login with our list of keys. It signs away from MINA's few threads, since a signature may wait
- * for a person: a passphrase, or a touch of a security key.
+ * MINA's public key authentication with our list of keys. Signing runs outside MINA's small thread pool, since it may
+ * wait for a passphrase or a touch of a security key.
  */
 final class PublicKeyLogin extends UserAuthPublicKey {
 
@@ -41,7 +41,7 @@ final class PublicKeyLogin extends UserAuthPublicKey {
         return List.<PublicKeyIdentity>copyOf(context.identities).iterator();
     }
 
-    /** Keys that only an agent can use, such as {@code sk-ssh-ed25519@openssh.com}, sign by their own type's name. */
+    /** Agent-only keys, such as {@code sk-ssh-ed25519@openssh.com}, use their type as the signature algorithm. */
     @Override
     protected String getDefaultSignatureAlgorithm(
             ClientSession session,
@@ -92,7 +92,7 @@ final class PublicKeyLogin extends UserAuthPublicKey {
             Buffer buffer)
             throws Exception {
         if (!(current instanceof Identity identity)) {
-            throw new IllegalStateException("no key of ours");
+            throw new IllegalStateException("unexpected identity type");
         }
         ByteArrayBuffer data = new ByteArrayBuffer();
         data.putBytes(session.getSessionId());
@@ -111,7 +111,7 @@ final class PublicKeyLogin extends UserAuthPublicKey {
                 context.authentication.pausedWhile(() -> identity.signer().sign(session, algorithm, contents));
         String made = Blobs.typeOf(signature);
         if (!made.equals(KeyUtils.getSignatureAlgorithm(algorithm, key))) {
-            throw new IllegalStateException("it made a %s signature".formatted(made));
+            throw new IllegalStateException("unexpected signature type %s".formatted(made));
         }
         context.signs(KeyUtils.getFingerPrint(BuiltinDigests.sha256, key));
         buffer.putBytes(signature);

@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Looks up host names on threads of its own: the system's resolver cannot be interrupted. */
+/** Resolves host names on separate threads, because the system resolver cannot be interrupted. */
 final class Resolver implements AutoCloseable {
 
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
@@ -41,7 +41,7 @@ final class Resolver implements AutoCloseable {
         }
     }
 
-    /** An address needs no look-up. */
+    /** An address literal needs no lookup. */
     private static boolean isLiteral(String host) {
         return host.indexOf(':') >= 0 || host.matches("\\d{1,3}(\\.\\d{1,3}){3}");
     }

@@ -8,7 +8,7 @@ import java.util.Base64;
 import java.util.HashSet;
 import java.util.Set;
 
-/** A file of {@code RevokedHostKeys}: public keys, one a line. */
+/** A {@code RevokedHostKeys} file: one public key per line. */
 final class RevokedKeys {
 
     private static final long SIZE_LIMIT = 64 << 20;
@@ -19,14 +19,14 @@ final class RevokedKeys {
         this.keys = keys;
     }
 
-    /** Reads a file; one that cannot be understood revokes everything, as with ssh, and so is an exception. */
+    /** Reads a file. Throws if it cannot be parsed, since ssh treats all keys as revoked in that case. */
     static RevokedKeys read(Path file) throws IOException {
         if (Files.size(file) > SIZE_LIMIT) {
-            throw new IOException("larger than 64 MiB");
+            throw new IOException("the file is larger than 64 MiB");
         }
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
         if (text.startsWith("SSHKRL")) {
-            throw new IOException("it is a binary list (KRL), and only lists of public keys are read here");
+            throw new IOException("binary key revocation lists (KRL) are not supported; use a list of public keys");
         }
         Set<String> keys = new HashSet<>();
         for (String line : text.lines().map(String::strip).toList()) {

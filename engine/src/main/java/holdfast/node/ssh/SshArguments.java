@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What ssh is told on its command line, read as ssh reads it.
+ * Command-line arguments for ssh, parsed as ssh parses them.
  *
- * @param settings the settings they stand for, in the order in which they count
+ * @param settings the equivalent settings, in order of precedence
  * @param configFiles {@code -F}; an empty list for {@code -F none}
- * @param operands the host, as {@code [user@]host}, and the command for it, if they are there
+ * @param operands the host, as {@code [user@]host}, and the remote command, if present
  * @param forward {@code -W}
- * @param notes what somebody should know of them, each a sentence
+ * @param notes warnings for the user, one sentence each
  */
 record SshArguments(
         List<SshConfigLine> settings,
@@ -35,21 +35,20 @@ record SshArguments(
     }
 
     /**
-     * Reads a list of words.
+     * Parses a list of arguments.
      *
-     * @param place what they are, for messages
-     * @throws SshConfigException where ssh would refuse them, or would do something else than log in
+     * @param place their origin, for messages
+     * @throws SshConfigException if ssh would reject them or would do something other than log in
      */
     static SshArguments parse(List<String> words, String place, SshEnvironment environment) throws SshConfigException {
         return new Reader(words, place, environment).read();
     }
 
-    /** The same with other notes. */
     SshArguments withNotes(List<String> others) {
         return new SshArguments(settings, configFiles, operands, forward, others);
     }
 
-    /** Whether they say something about a keyword. */
+    /** Whether the arguments set a keyword. */
     boolean has(String keyword) {
         return has(settings, keyword);
     }
@@ -58,7 +57,7 @@ record SshArguments(
         return settings.stream().anyMatch(line -> line.keyword().equals(keyword));
     }
 
-    /** One list on its way through. */
+    /** The parser state for one argument list. */
     private static final class Reader {
 
         private static final String WITH_VALUE = "BDEFIJLOPQRSWbceilmopw";
@@ -98,12 +97,15 @@ record SshArguments(
                 }
             }
             if (!unused.isEmpty()) {
-                notes.add("%s: not used: %s".formatted(place, String.join(", ", unused)));
+                notes.add("%s: ignoring unsupported options: %s".formatted(place, String.join(", ", unused)));
             }
             return new SshArguments(settings, configFiles, operands, forward, notes);
         }
 
-        /** One word of options, such as {@code -tt}, {@code -qp 22} or {@code -p22}; returns how many words follow it. */
+        /**
+         * Parses one option word, such as {@code -tt}, {@code -qp 22} or {@code -p22}; returns the number of following
+         * words consumed.
+         */
         private int cluster(String word, Optional<String> next) throws SshConfigException {
             for (int at = 1; at < word.length(); at++) {
                 char letter = word.charAt(at);
@@ -114,7 +116,7 @@ record SshArguments(
                 boolean inside = at + 1 < word.length();
                 String value = inside
                         ? word.substring(at + 1)
-                        : next.orElseThrow(() -> mistake("-" + letter, "needs a value"));
+                        : next.orElseThrow(() -> mistake("-" + letter, "requires a value"));
                 option(letter, value);
                 return inside ? 0 : 1;
             }
@@ -127,9 +129,10 @@ record SshArguments(
             } else if (UNUSED.indexOf(letter) >= 0) {
                 unused.add("-" + letter);
             } else if ("GVZ".indexOf(letter) >= 0) {
-                throw mistake("-" + letter, "makes ssh say something and end, not log in: leave it out");
+                throw mistake(
+                        "-" + letter, "makes ssh print information and exit without logging in: remove the option");
             } else if (MEANINGLESS.indexOf(letter) < 0) {
-                throw mistake(word, "is no option of ssh");
+                throw mistake(word, "is not a valid ssh option");
             }
         }
 
@@ -140,14 +143,16 @@ record SshArguments(
                 case 'i' -> {
                     Path file = file(value);
                     if (Files.notExists(file)) {
-                        notes.add("%s: -i: there is no file %s".formatted(place, Clean.line(file.toString())));
+                        notes.add("%s: -i: identity file %s does not exist"
+                                .formatted(place, Clean.line(file.toString())));
                     } else {
                         add("identityfile", file.toString(), letter);
                     }
                 }
                 case 'J' -> {
                     if (has(settings, "proxyjump") || has(settings, "proxycommand")) {
-                        throw mistake("-J", "cannot follow another ProxyJump or a ProxyCommand: write one -J a,b");
+                        throw mistake(
+                                "-J", "cannot follow another ProxyJump or ProxyCommand: list multiple hops as -J a,b");
                     }
                     add("proxyjump", value, letter);
                 }
@@ -160,7 +165,7 @@ record SshArguments(
                 case 'm' -> override("macs", value, letter);
                 case 'W' -> forward = Optional.of(value);
                 case 'o' -> setting(value);
-                case 'O', 'Q' -> throw mistake("-" + letter, "makes ssh do something else than log in: leave it out");
+                case 'O', 'Q' -> throw mistake("-" + letter, "makes ssh exit without logging in: remove the option");
                 default -> {
                     if (UNUSED.indexOf(letter) >= 0) {
                         unused.add("-" + letter);
@@ -177,15 +182,15 @@ record SshArguments(
             }
             String keyword = line.keyword();
             if (List.of("host", "match", "include").contains(keyword)) {
-                throw line.mistake("stands in configuration files only");
+                throw line.mistake("is only allowed in configuration files");
             }
             if (line.rest().isEmpty()) {
-                throw line.mistake("needs a value");
+                throw line.mistake("requires a value");
             }
             Optional<SshKeywords.Use> use = SshKeywords.use(keyword);
             if (use.isEmpty()) {
                 if (!isIgnored(keyword)) {
-                    throw mistake("-o " + keyword, "is no setting of ssh");
+                    throw mistake("-o " + keyword, "is not a valid SSH configuration option");
                 }
             } else if (use.get() == SshKeywords.Use.READ) {
                 settings.add(line);
@@ -207,21 +212,21 @@ record SshArguments(
             settings.add(line(keyword, value, letter));
         }
 
-        /** An option that ssh lets win over what came before it. */
+        /** Adds an option that, as in ssh, overrides earlier ones. */
         private void override(String keyword, String value, char letter) throws SshConfigException {
             settings.addFirst(line(keyword, value, letter));
         }
 
         private SshConfigLine line(String keyword, String value, char letter) throws SshConfigException {
             if (value.isBlank()) {
-                throw mistake("-" + letter, "needs a value");
+                throw mistake("-" + letter, "requires a value");
             }
             return SshConfigLine.of(keyword, value, place + ": -" + letter);
         }
 
         private Path file(String value) throws SshConfigException {
             if (value.indexOf(0) >= 0 || value.isBlank()) {
-                throw mistake("'" + value + "'", "is no file's name");
+                throw mistake("'" + value + "'", "is not a valid file name");
             }
             return value.equals("~") || value.startsWith("~/")
                     ? environment.home().resolve(value.substring(Math.min(2, value.length())))

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Configuration files of ssh, resolved for one host at a time by OpenSSH's rules: the first value wins. */
+/** SSH configuration files, resolved per host by OpenSSH's rules: the first value wins. */
 final class SshConfig {
 
-    /** As ssh has it: the command of a {@code Match exec} may name the host and the user. */
+    /** The same restrictions as in ssh, because a {@code Match exec} command may contain the host and user. */
     private static final Pattern HOST = Pattern.compile("(?!-)[^'`\"$\\\\;&<>|(){},\\s\\p{Cntrl}]+");
 
     private static final Pattern USER = Pattern.compile("(?!-)(?:(?!\\s-|\\\\$)[^'`\";&<>|(){}\\p{Cntrl}])+");
@@ -32,10 +32,13 @@ final class SshConfig {
         return new SshConfig(files, around);
     }
 
-    /** All that applies to a host. The destination's own port and user win over its arguments, and these over the files. */
+    /**
+     * Returns the settings for a host. The destination's port and user override its arguments, which override the
+     * files.
+     */
     HostSettings resolve(Destination destination) throws SshConfigException, InterruptedException {
         if (!HOST.matcher(destination.host()).matches()) {
-            throw new SshConfigException("'%s' is not a host name".formatted(Clean.line(destination.host(), 80)));
+            throw new SshConfigException("'%s' is not a valid hostname".formatted(Clean.line(destination.host(), 80)));
         }
         SshConfigValues values = new SshConfigValues();
         String place = "the inventory";
@@ -51,7 +54,7 @@ final class SshConfig {
         }
         Optional<String> user = values.text("user");
         if (user.isPresent() && !USER.matcher(user.get()).matches()) {
-            throw new SshConfigException("'%s' is not a user's name".formatted(Clean.line(user.get(), 80)));
+            throw new SshConfigException("'%s' is not a valid user name".formatted(Clean.line(user.get(), 80)));
         }
         String host = new SshConfigSearch(destination.host(), values, around).read(files);
         return new HostSettingsReader(destination, host, values, around).read();

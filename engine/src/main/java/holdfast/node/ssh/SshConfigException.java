@@ -1,6 +1,6 @@
 package holdfast.node.ssh;
 
-/** A mistake in an ssh configuration file; the message begins with the file and the line. */
+/** An error in an SSH configuration file. The message starts with the file and line. */
 public final class SshConfigException extends Exception {
 
     private static final long serialVersionUID = 1L;

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One ssh configuration file with the files that it includes, read once.
+ * An SSH configuration file and the files it includes, read once.
  *
  * @param items its settings in order
  */
@@ -26,7 +26,7 @@ record SshConfigFile(List<Item> items) {
         items = List.copyOf(items);
     }
 
-    /** A setting, or the files that stand in its place. */
+    /** A setting, or the files of an {@code Include}. */
     sealed interface Item {}
 
     record Setting(SshConfigLine line) implements Item {}
@@ -37,9 +37,9 @@ record SshConfigFile(List<Item> items) {
         }
     }
 
-    /** Reads a file; one that does not exist is empty. */
+    /** Reads a file; a missing file is treated as empty. */
     static SshConfigFile read(Path file, boolean ofUser, SshEnvironment environment) throws SshConfigException {
-        // As ssh: who names a file himself may have it open to his group, which is how repositories are checked out.
+        // As in ssh, an explicitly named file may be group-writable, which is common in repository checkouts.
         boolean own = file.equals(environment.sshDirectory().resolve("config"));
         return read(file, ofUser, own, environment, 0);
     }
@@ -47,7 +47,7 @@ record SshConfigFile(List<Item> items) {
     private static SshConfigFile read(Path file, boolean ofUser, boolean guarded, SshEnvironment environment, int depth)
             throws SshConfigException {
         if (depth > DEPTH_LIMIT) {
-            throw new SshConfigException("%s: more than %d files include each other".formatted(file, DEPTH_LIMIT));
+            throw new SshConfigException("%s: Include is nested more than %d levels deep".formatted(file, DEPTH_LIMIT));
         }
         List<Item> items = new ArrayList<>();
         int number = 0;
@@ -82,11 +82,12 @@ record SshConfigFile(List<Item> items) {
                 if (modes.contains(PosixFilePermission.GROUP_WRITE)
                         || modes.contains(PosixFilePermission.OTHERS_WRITE)) {
                     throw new SshConfigException(
-                            "%s: others may write to it, so ssh does not use it: chmod go-w %s".formatted(file, file));
+                            "bad permissions on %s: the file is writable by group or others; run: chmod go-w %s"
+                                    .formatted(file, file));
                 }
             }
             if (Files.size(file) > SIZE_LIMIT) {
-                throw new SshConfigException("%s: larger than 4 MiB".formatted(file));
+                throw new SshConfigException("%s: the file is larger than 4 MiB".formatted(file));
             }
             return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
                     .lines()
@@ -94,7 +95,7 @@ record SshConfigFile(List<Item> items) {
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (IOException e) {
-            throw new SshConfigException("%s: cannot be read: %s".formatted(file, e.getMessage()));
+            throw new SshConfigException("cannot read %s: %s".formatted(file, e.getMessage()));
         }
     }
 
@@ -103,7 +104,7 @@ record SshConfigFile(List<Item> items) {
         Path path;
         if (pattern.startsWith("~/")) {
             if (!ofUser) {
-                throw line.mistake("of a home directory in a system-wide file: " + pattern);
+                throw line.mistake("cannot refer to a home directory in a system-wide file: " + pattern);
             }
             path = environment.home().resolve(pattern.substring(2));
         } else if (pattern.startsWith("/")) {
@@ -138,7 +139,7 @@ record SshConfigFile(List<Item> items) {
                     .sorted()
                     .forEach(into::add);
         } catch (IOException e) {
-            // As for a shell's glob: a directory that cannot be listed has no matches.
+            // As with a shell glob, a directory that cannot be listed has no matches.
         }
     }
 }

@@ -6,10 +6,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One setting of an ssh configuration file, or of an argument for ssh, taken apart as OpenSSH does.
+ * A setting from an SSH configuration file or command line, parsed as OpenSSH does.
  *
- * @param rest all that follows the keyword, as it was written
- * @param where the setting's place, for messages
+ * @param rest the raw text after the keyword
+ * @param where the setting's location, for messages
  */
 record SshConfigLine(String keyword, List<String> words, String rest, String where) {
 
@@ -17,26 +17,26 @@ record SshConfigLine(String keyword, List<String> words, String rest, String whe
         words = List.copyOf(words);
     }
 
-    /** A setting of one word that stood in no file. */
+    /** Creates a single-word setting that does not come from a file. */
     static SshConfigLine of(String keyword, String value, String where) {
         return new SshConfigLine(keyword, List.of(value), value, where);
     }
 
-    /** Null for a blank line or a comment. */
+    /** Parses a line; null for a blank line or a comment. */
     static @Nullable SshConfigLine parse(String text, String where) throws SshConfigException {
         int at = skipBlanks(text, 0);
         if (at == text.length() || text.charAt(at) == '#') {
             return null;
         }
         if (text.indexOf('\0') >= 0) {
-            throw new SshConfigException("%s: a NUL character stands there, which is in no text".formatted(where));
+            throw new SshConfigException("%s: the line contains a NUL character".formatted(where));
         }
         int end;
         String keyword;
         if (text.charAt(at) == '"') {
             end = text.indexOf('"', at + 1);
             if (end < 0) {
-                throw new SshConfigException("%s: a quotation mark is not closed".formatted(where));
+                throw new SshConfigException("%s: missing closing quotation mark".formatted(where));
             }
             keyword = text.substring(at + 1, end++);
         } else {
@@ -57,7 +57,7 @@ record SshConfigLine(String keyword, List<String> words, String rest, String whe
     /** The first word. */
     String value() throws SshConfigException {
         if (words.isEmpty() || words.get(0).isEmpty()) {
-            throw mistake("needs a value");
+            throw mistake("requires a value");
         }
         return words.get(0);
     }
@@ -66,7 +66,7 @@ record SshConfigLine(String keyword, List<String> words, String rest, String whe
         return new SshConfigException("%s: %s %s".formatted(where, keyword, problem));
     }
 
-    /** Keywords whose value is a command and may hold unbalanced quotation marks. */
+    /** Whether the keyword's value is a command, which may contain unbalanced quotation marks. */
     private static boolean isRaw(String keyword) {
         return switch (keyword.toLowerCase(Locale.ROOT)) {
             case "proxycommand", "localcommand", "remotecommand", "knownhostscommand" -> true;
@@ -104,7 +104,7 @@ record SshConfigLine(String keyword, List<String> words, String rest, String whe
                 }
             }
             if (quote != 0) {
-                throw new SshConfigException("%s: a quotation mark is not closed".formatted(where));
+                throw new SshConfigException("%s: missing closing quotation mark".formatted(where));
             }
             words.add(word.toString());
         }

@@ -3,7 +3,7 @@ package holdfast.node.ssh;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One host's way through the files: which blocks apply, and so which settings. */
+/** Walks the configuration files for one host to find the blocks and settings that apply. */
 final class SshConfigSearch {
 
     private final String original;
@@ -18,7 +18,7 @@ final class SshConfigSearch {
         this.around = around;
     }
 
-    /** Reads the files; once more where a {@code Match final} or the canonical name wants it. */
+    /** Reads the files, with a second pass if {@code Match final} or host name canonicalization requires one. */
     String read(List<SshConfigFile> files) throws SshConfigException, InterruptedException {
         for (SshConfigFile file : files) {
             read(file, true);

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The settings that apply to one host, by keyword: the first value of each counts, key files add up. */
+/** The settings that apply to one host, by keyword. The first value wins, except that key files accumulate. */
 final class SshConfigValues {
 
     private static final Pattern TIME = Pattern.compile("(\\d{1,6})([smhdw]?)", Pattern.CASE_INSENSITIVE);
@@ -27,7 +27,7 @@ final class SshConfigValues {
             case "certificatefile" -> certificates.putIfAbsent(line.value(), line);
             case "proxyjump", "proxycommand" -> {
                 line.value();
-                // The first of the two wins, whichever it is.
+                // Whichever of the two comes first wins.
                 if (!first.containsKey("proxyjump") && !first.containsKey("proxycommand")) {
                     first.put(line.keyword(), line);
                 }
@@ -58,12 +58,12 @@ final class SshConfigValues {
         return line == null ? Optional.empty() : Optional.of(line.value());
     }
 
-    /** A list with commas. */
+    /** Returns a comma-separated list. */
     List<String> list(String keyword) throws SshConfigException {
         return text(keyword).map(value -> List.of(value.split(","))).orElse(List.of());
     }
 
-    /** All words of a setting; a lone {@code none} means nothing at all. */
+    /** Returns all words of a setting; empty for {@code none}. */
     List<String> words(String keyword) throws SshConfigException {
         SshConfigLine line = first.get(keyword);
         return line == null || isNone(line.value()) ? List.of() : line.words();
@@ -77,9 +77,9 @@ final class SshConfigValues {
         return switch (line.value().toLowerCase(Locale.ROOT)) {
             case "yes", "true" -> true;
             case "no", "false" -> false;
-            // PubkeyAuthentication has two further values, which both mean yes.
+            // PubkeyAuthentication has two more values, both of which mean yes.
             case "unbound", "host-bound" -> true;
-            default -> throw line.mistake("is yes or no, not " + line.value());
+            default -> throw line.mistake("must be yes or no, not " + line.value());
         };
     }
 
@@ -94,9 +94,9 @@ final class SshConfigValues {
                 return value;
             }
         } catch (NumberFormatException e) {
-            // told below
+            // Reported below.
         }
-        throw line.mistake("is a number from %d to %d, not %s".formatted(low, high, line.value()));
+        throw line.mistake("must be a number from %d to %d, not %s".formatted(low, high, line.value()));
     }
 
     int port() throws SshConfigException {
@@ -110,7 +110,7 @@ final class SshConfigValues {
         }
         Matcher matcher = TIME.matcher(line.value());
         if (!matcher.matches()) {
-            throw line.mistake("is a number of seconds, not " + line.value());
+            throw line.mistake("must be a number of seconds, not " + line.value());
         }
         long unit = switch (matcher.group(2).toLowerCase(Locale.ROOT)) {
             case "m" -> 60;

@@ -9,25 +9,29 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The ssh configurations of a run and the arguments of its targets: each distinct one is read once. */
+/** The SSH configurations and target arguments of a run. Each distinct one is parsed once. */
 final class SshConfigs {
 
     private static final String PLACE = "ssh arguments";
-    /** In place of mistakes and notes that would quote a secret. */
-    private static final String HIDDEN = PLACE + ": %s; something secret went into them, so they are not shown";
+    /** Replaces errors and warnings that would quote a secret. */
+    private static final String HIDDEN = PLACE + ": %s; details are hidden because the arguments contain a secret";
 
     private final List<Path> usual;
     private final Surroundings around;
     private final Map<List<Path>, Outcome<SshConfig>> configs = new ConcurrentHashMap<>();
     private final Map<List<String>, Outcome<SshArguments>> arguments = new ConcurrentHashMap<>();
 
-    /** @param usual the files for a target whose arguments name no other */
+    /**
+     * Creates the cache.
+     *
+     * @param usual the files for targets whose arguments have no {@code -F}
+     */
     SshConfigs(List<Path> usual, Surroundings around) {
         this.usual = usual;
         this.around = around;
     }
 
-    /** What came of reading; a mistake is as good for the next who asks. */
+    /** The result of parsing. Errors are cached too. */
     private record Outcome<T>(@Nullable T value, @Nullable SshConfigException problem) {
 
         interface Reading<T> {
@@ -50,7 +54,7 @@ final class SshConfigs {
         }
     }
 
-    /** Reads the usual files, so that their mistakes are told before anything is done. */
+    /** Reads the default files so that their errors are reported before any work starts. */
     void readUsual() throws SshConfigException {
         config(usual);
     }
@@ -65,7 +69,7 @@ final class SshConfigs {
                 .computeIfAbsent(target.sshArguments(), key -> Outcome.of(() -> ofTarget(key)))
                 .get();
         SshArguments given = target.secretArguments() && !read.notes().isEmpty()
-                ? read.withNotes(List.of(HIDDEN.formatted("not all of them are used")))
+                ? read.withNotes(List.of(HIDDEN.formatted("some options are ignored")))
                 : read;
         return resolve(new Destination(
                 target.host(),
@@ -75,25 +79,25 @@ final class SshConfigs {
                 given.configFiles().orElse(usual)));
     }
 
-    /** What is told of a mistake in the configuration of a target, or of the hosts on the way to it. */
+    /** Returns the message for an error in the configuration of a target or its jump hosts. */
     static String told(Target target, SshConfigException mistake) {
         String message = String.valueOf(mistake.getMessage());
-        return target.secretArguments() && message.startsWith(PLACE)
-                ? HIDDEN.formatted("they cannot be used")
-                : message;
+        return target.secretArguments() && message.startsWith(PLACE) ? HIDDEN.formatted("invalid options") : message;
     }
 
     private SshArguments ofTarget(List<String> words) throws SshConfigException {
         SshArguments read = SshArguments.parse(words, PLACE, around.environment());
         if (!read.operands().isEmpty()) {
             throw new SshConfigException(
-                    "%s: ssh would take '%s' for the host to log in to: is a - missing, or a quote?"
+                    "%s: ssh would treat '%s' as the destination host: check for a missing dash or quote"
                             .formatted(
                                     PLACE,
                                     holdfast.text.Clean.line(read.operands().get(0), 60)));
         }
         if (read.forward().isPresent()) {
-            throw new SshConfigException("%s: -W makes ssh forward, not log in: leave it out".formatted(PLACE));
+            throw new SshConfigException(
+                    "%s: -W makes ssh forward a connection instead of running commands: remove the option"
+                            .formatted(PLACE));
         }
         return read;
     }
@@ -104,7 +108,8 @@ final class SshConfigs {
                 .filter(Files::notExists)
                 .findFirst();
         if (missing.isPresent()) {
-            throw new SshConfigException("%s: -F: there is no file %s".formatted(PLACE, missing.get()));
+            throw new SshConfigException(
+                    "%s: -F: configuration file %s does not exist".formatted(PLACE, missing.get()));
         }
         return config(destination.configFiles()).resolve(destination);
     }

@@ -27,7 +27,7 @@ import org.apache.sshd.common.kex.KexProposalOption;
 import org.apache.sshd.core.CoreModuleProperties;
 import org.jspecify.annotations.Nullable;
 
-/** One logged-in session; each command is one exec channel. */
+/** An authenticated session. Each command uses its own exec channel. */
 final class SshConnection implements Connection {
 
     private static final int ERROR_LIMIT = 64 << 10;
@@ -56,14 +56,15 @@ final class SshConnection implements Connection {
             send(channel, command, sentAt);
             cutOff.get(Math.max(1, end - System.nanoTime()), TimeUnit.NANOSECONDS);
             if (out.isOver()) {
-                ended = "it printed more than %d bytes".formatted(command.outputLimit());
+                ended = "the command's output exceeded %d bytes".formatted(command.outputLimit());
             } else if (channel.getExitStatus() == null) {
                 ended = channel.getExitSignal() != null
-                        ? "it was ended by signal " + holdfast.text.Clean.line(channel.getExitSignal(), 20)
+                        ? "the command was terminated by signal "
+                                + holdfast.text.Clean.line(channel.getExitSignal(), 20)
                         : "the connection to %s was lost: %s".formatted(address(), lost());
             }
         } catch (TimeoutException e) {
-            ended = "it did not finish within " + SshConnector.seconds(command.deadline());
+            ended = "the command timed out after " + SshConnector.seconds(command.deadline());
         } catch (InterruptedException e) {
             ended = "interrupted";
             interrupted = true;
@@ -71,7 +72,7 @@ final class SshConnection implements Connection {
             ended = Failures.reason(e);
         }
         Integer status = ended == null ? channel.getExitStatus() : null;
-        // Tells the server; it is not waited for, since a silent process may keep the channel half open.
+        // Notify the server without waiting, since an idle process may keep the channel half open.
         channel.close(ended != null && !session.isOpen());
         if (interrupted) {
             Thread.currentThread().interrupt();
@@ -110,7 +111,7 @@ final class SshConnection implements Connection {
             throw new NodeException(
                     e,
                     Phase.PROBE,
-                    "%s: the command could not be started: %s",
+                    "%s: failed to start the command: %s",
                     context.host.login(),
                     session.isOpen() ? Failures.reason(e) : "the connection was lost: " + lost());
         } catch (TimeoutException e) {
@@ -118,7 +119,7 @@ final class SshConnection implements Connection {
             throw new NodeException(
                     e,
                     Phase.PROBE,
-                    "%s: the command was not started within %s",
+                    "%s: the command did not start within %s",
                     context.host.login(),
                     SshConnector.seconds(command.deadline()));
         } catch (InterruptedException e) {
@@ -134,7 +135,7 @@ final class SshConnection implements Connection {
         }
     }
 
-    /** Hands over the input: at once when the server has room for it, else beside the reading of output. */
+    /** Sends the input: directly if it fits the server's window, otherwise while the output is being read. */
     private void send(ChannelExec channel, Command command, AtomicLong sentAt) {
         Runnable sender = () -> {
             try (OutputStream in = channel.getInvertedIn()) {

@@ -38,14 +38,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens connections over SSH as {@code ssh} would: by the user's configuration, with strict host keys, one attempt
- * per node, and a deadline for each phase. One client with few threads serves the whole run.
+ * Opens SSH connections as {@code ssh} does, using the user's configuration, with strict host key checking, one attempt
+ * per node, and a timeout for each phase. One client with a few threads serves the entire run.
  */
 public final class SshConnector implements Connector, HostKeyScanner {
 
     private static final Logger LOG = LoggerFactory.getLogger(SshConnector.class);
 
-    /** How long nobody knocks where we were shut out: twice the shortest penalty. */
+    /** How long to avoid a host that has blocked us: twice the shortest penalty. */
     private static final Duration SILENCE = Duration.ofSeconds(30);
 
     private final SshOptions options;
@@ -59,7 +59,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
     private final Consumer<String> notices;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** The hosts that have shut us out, and until when nobody knocks there again. */
+    /** The hosts that have blocked us, and the earliest time to retry each. */
     private final Map<String, Long> shutOut = new ConcurrentHashMap<>();
 
     private @Nullable Transport transport;
@@ -77,9 +77,9 @@ public final class SshConnector implements Connector, HostKeyScanner {
     }
 
     /**
-     * Reads the ssh configuration; nothing is contacted.
+     * Reads the SSH configuration without connecting.
      *
-     * @throws SshConfigException naming the file and line of a mistake
+     * @throws SshConfigException with the file and line of an error
      */
     public static SshConnector of(SshOptions options) throws SshConfigException {
         Set<String> told = ConcurrentHashMap.newKeySet();
@@ -108,12 +108,12 @@ public final class SshConnector implements Connector, HostKeyScanner {
             return false;
         } catch (TimeoutException e) {
             throw new SshConfigException(
-                    "CanonicalizeHostname: looking up %s did not finish within %s: check this machine's DNS"
+                    "CanonicalizeHostname: DNS lookup of %s timed out after %s: check this machine's DNS configuration"
                             .formatted(name, seconds(limit)));
         }
     }
 
-    /** Work that begins with the ssh configuration. */
+    /** A task that reads the SSH configuration. */
     private interface Configured<T> {
         T get() throws NodeException, SshConfigException, InterruptedException;
     }
@@ -214,7 +214,9 @@ public final class SshConnector implements Connector, HostKeyScanner {
         return host.portConfigured() || usualPort.isEmpty() ? host : host.withPort(usualPort.getAsInt());
     }
 
-    /** Looks at one key after the other; the first one's trouble is the host's, that of others their own. */
+    /**
+     * Scans the key types in turn. A failure on the first fails the host; later failures affect only their key type.
+     */
     private String present(
             HostSettings host,
             JumpHosts.@Nullable Jump via,
@@ -246,11 +248,11 @@ public final class SshConnector implements Connector, HostKeyScanner {
         byte[] blob = Blobs.of(Blobs.plain(key));
         return HostKey.of(keyScan.type(), blob)
                 .<Presented.HostKeyResult>map(known -> new Presented.Shown(known, trust.standing(host, key)))
-                .orElseGet(() -> new Presented.Unknown("%s presented a key that is not %s: %s"
+                .orElseGet(() -> new Presented.Unknown("%s presented the wrong host key type: expected %s, got %s"
                         .formatted(host.alias(), keyScan.type(), Clean.line(Blobs.typeOf(blob), 40))));
     }
 
-    /** One key exchange, as far as the key; returns the address that was reached. */
+    /** Runs a key exchange until the host key is received; returns the remote address. */
     private String look(HostSettings host, JumpHosts.@Nullable Jump via, HostKeyScan keyScan, Consumer<Phase> progress)
             throws NodeException {
         Duration limit = limit(host);
@@ -269,7 +271,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
                 return text((InetSocketAddress) session.getConnectAddress());
             }
             throw new NodeException(
-                    e, Phase.CONNECT, "%s: the connection failed: %s", host.alias(), Failures.reason(e));
+                    e, Phase.CONNECT, "%s: SSH connection failed: %s", host.alias(), Failures.reason(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NodeException(e, Phase.CONNECT, "interrupted");
@@ -280,12 +282,14 @@ public final class SshConnector implements Connector, HostKeyScanner {
         }
     }
 
-    /** What is done with a host, once its jump hosts are connected. */
+    /** A task to run against a host once its jump hosts are connected. */
     private interface Work<T> {
 
         /**
-         * @param via the nearest jump host; null without one
-         * @param leave gives the jump host's tunnel back; the work's to call once it returns normally
+         * Runs the task.
+         *
+         * @param via the nearest jump host; null if there is none
+         * @param leave releases the tunnel; if the task returns normally, it is responsible for calling this
          */
         T with(JumpHosts.@Nullable Jump via, Runnable leave, Consumer<Phase> progress) throws NodeException;
     }
@@ -341,8 +345,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         if (host.proxyCommand().isPresent()) {
             throw new NodeException(
                     Phase.CONNECT,
-                    "%s: ProxyCommand for %s is not run, since only 'ssh -W %%h:%%p JUMPHOST' is understood: use"
-                            + " ProxyJump",
+                    "%s: unsupported ProxyCommand for %s: only 'ssh -W %%h:%%p JUMPHOST' is supported; use ProxyJump instead",
                     host.proxyCommand().get(),
                     host.alias());
         }
@@ -361,7 +364,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
             Consumer<Phase> progress)
             throws NodeException {
         try {
-            // What needs a person or a file comes first, while no server's clock is running.
+            // Prompt and read files first, before the server's login timer starts.
             Optional<Secret> password = options.askPassword() ? Optional.of(password(host)) : Optional.empty();
             List<Identity> keys = host.publicKeys()
                     ? identities.of(host, privateKey, password.isPresent() ? 3 : Identities.OFFER_LIMIT)
@@ -398,7 +401,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
             phase = Phase.AUTHENTICATE;
             progress.accept(phase);
             context = authenticate(host, session, context);
-            LOG.debug("{} is logged in to", host.login());
+            LOG.debug("authenticated as {}", host.login());
             done = true;
             return new JumpHosts.Opened(session, context);
         } catch (Trust.Distrust e) {
@@ -413,7 +416,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         }
     }
 
-    /** A session whose key exchange is under way, directly or through a jump host. */
+    /** Starts a session and its key exchange, directly or through a jump host. */
     private JumpHosts.Opened reach(
             HostSettings host,
             JumpHosts.@Nullable Jump via,
@@ -437,7 +440,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         return new JumpHosts.Opened(dialer.tunnel(host, via, context, patience, limit), context);
     }
 
-    /** A penalty is for the address that a host sees, which is the last jump host's where there is one. */
+    /** Penalties apply to the source address that the host sees, which is that of the last jump host, if any. */
     private static String way(HostSettings host) {
         return "%s %d %s"
                 .formatted(
@@ -446,7 +449,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
                         host.jumps().stream().map(Destination::text).toList());
     }
 
-    /** As a login that was refused: whoever tries again at once is shut out for longer. */
+    /** Treated as an authentication failure, because retrying immediately extends the penalty. */
     private static NodeException shutOut(HostSettings host, ShutOut problem) {
         return new NodeException(
                 problem, Phase.AUTHENTICATE, "%s: %s", host.alias(), String.valueOf(problem.getMessage()));
@@ -469,7 +472,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
             throw new NodeException(
                     e,
                     Phase.AUTHENTICATE,
-                    "-k needs a password for %s, and %s",
+                    "-k requires a password for %s, but %s",
                     host.login(),
                     String.valueOf(e.getMessage()));
         }
@@ -501,12 +504,12 @@ public final class SshConnector implements Connector, HostKeyScanner {
                 throw new NodeException(e, phase, "%s", trouble);
             }
             throw new NodeException(
-                    e, Phase.CONNECT, "%s: the connection failed: %s", host.alias(), Failures.reason(e));
+                    e, Phase.CONNECT, "%s: SSH connection failed: %s", host.alias(), Failures.reason(e));
         }
     }
 
     private static String unfinished(HostSettings host, Duration limit) {
-        return "%s port %d accepts connections but did not finish the SSH key exchange within %s"
+        return "%s port %d accepted the connection, but the SSH key exchange timed out after %s"
                 .formatted(host.alias(), host.port(), seconds(limit));
     }
 
@@ -530,7 +533,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
             throw new NodeException(
                     e,
                     Phase.AUTHENTICATE,
-                    "authentication of %s did not finish within %s: on Proxmox VE a hung /etc/pve does that (root's authorized_keys lives there); look at pve-cluster on the node's console",
+                    "authentication as %s timed out after %s: on Proxmox VE, a hung /etc/pve (which contains root's authorized_keys) can cause this; check pve-cluster from the node's console",
                     host.login(),
                     seconds(limit));
         } catch (ExecutionException | IOException e) {
@@ -550,30 +553,32 @@ public final class SshConnector implements Connector, HostKeyScanner {
         List<String> offered = context.offered();
         String methods = context.serverMethods();
         if (methods == null) {
-            return "%s: the connection ended before the login: %s: after several failed logins a server with PerSourcePenalties (Debian 13) shuts an address out for some minutes"
+            return "%s: connection closed before authentication: %s; after several failed logins, PerSourcePenalties (Debian 13) blocks the source address for a few minutes"
                     .formatted(host.login(), lostOr(context, problem));
         }
         String accepts = "server accepts " + methods;
         String advice;
         List<String> accepted = List.of(methods.split(","));
         if (offered.isEmpty()) {
-            advice =
-                    context.identities.isEmpty() ? nothingToOffer(host) : "its methods and ours have nothing in common";
+            advice = context.identities.isEmpty()
+                    ? nothingToOffer(host)
+                    : "no authentication method in common with the server";
         } else if (host.user().equals("root") && !options.askPassword()) {
             // The server does not say why. On Proxmox VE, root's keys are stored in /etc/pve.
             advice =
                     "if this login worked before, check pve-cluster (root's keys are stored in /etc/pve) and PermitRootLogin, or log in as another user with -e ansible_user=NAME -b; otherwise add the key to root's authorized_keys"
                             + (accepted.contains("password") || accepted.contains("keyboard-interactive")
-                                    ? ", or use -k for a password"
+                                    ? ", or use -k to log in with a password"
                                     : "");
         } else if (accepted.contains("password") || accepted.contains("keyboard-interactive")) {
             advice = options.askPassword()
-                    ? "check the password, or add the key with: ssh-copy-id " + host.login()
-                    : "add the key with: ssh-copy-id %s, or use -k for a password".formatted(host.login());
+                    ? "check the password, or install your public key: ssh-copy-id " + host.login()
+                    : "use -k to log in with a password, or install your public key: ssh-copy-id %s"
+                            .formatted(host.login());
         } else {
-            advice = "add the key to %s's authorized_keys on the node".formatted(host.user());
+            advice = "add your public key to %s's authorized_keys on the node".formatted(host.user());
         }
-        String what = offered.isEmpty() ? "nothing offered" : "offered: " + String.join(", ", offered);
+        String what = offered.isEmpty() ? "no credentials offered" : "offered: " + String.join(", ", offered);
         String ended = context.lost();
         return "%s: permission denied (%s; %s%s): %s"
                 .formatted(
@@ -587,7 +592,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
     private String nothingToOffer(HostSettings host) {
         List<String> troubles = identities.troubles(host);
         return troubles.isEmpty()
-                ? "no key was found to offer: name one with --private-key or IdentityFile, load one into ssh-agent, or use -k for a password"
+                ? "no SSH key found: specify one with --private-key or IdentityFile, add one to ssh-agent, or use -k to log in with a password"
                 : String.join("; ", troubles);
     }
 

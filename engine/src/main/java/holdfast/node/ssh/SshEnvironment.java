@@ -5,15 +5,18 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What the SSH layer needs to know of the process it runs in.
+ * The process environment that the SSH layer depends on.
  *
- * @param home the user's home directory, where {@code .ssh} is
+ * @param home the user's home directory, which contains {@code .ssh}
  * @param user the local user's name
- * @param variable reads one environment variable
+ * @param variable reads an environment variable
  */
 public record SshEnvironment(Path home, String user, Function<String, Optional<String>> variable) {
 
-    /** This process. As for {@code ssh}, {@code HOME} is not asked: the account's home directory counts. */
+    /**
+     * Returns this process's environment. Like {@code ssh}, it uses the account's home directory rather than
+     * {@code HOME}.
+     */
     public static SshEnvironment ofThisProcess() {
         return new SshEnvironment(
                 Path.of(System.getProperty("user.home", "/")),
@@ -21,13 +24,13 @@ public record SshEnvironment(Path home, String user, Function<String, Optional<S
                 name -> Optional.ofNullable(System.getenv(name)));
     }
 
-    /** A user that systemd makes for a service is in no list of accounts unless libnss-systemd is there. */
+    /** A systemd dynamic user is not in the user database unless libnss-systemd is installed. */
     private static String account() {
         String name = System.getProperty("user.name", "root");
         return name.equals("?") ? Optional.ofNullable(System.getenv("USER")).orElse(name) : name;
     }
 
-    /** The user's directory of SSH files. */
+    /** The user's {@code .ssh} directory. */
     public Path sshDirectory() {
         return home.resolve(".ssh");
     }

@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The keywords of ssh_config(5), and those that Debian and Apple have added, by what they are to us. */
+/** The keywords of ssh_config(5), including Debian's and Apple's additions, grouped by level of support. */
 final class SshKeywords {
 
-    /** What becomes of a setting. */
+    /** How a setting is handled. */
     enum Use {
-        /** It is honoured. */
+        /** Supported. */
         READ,
-        /** It is about terminals, forwardings, prompts and the like: nothing is lost without it. */
+        /** Safe to ignore: concerns terminals, forwarding, prompts and the like. */
         MEANINGLESS,
-        /** It is not used. That is told of an argument, which somebody wrote for just these hosts. */
+        /** Ignored, with a warning if given as an argument, since arguments are written for these specific hosts. */
         UNUSED,
-        /** It is not used, and could be why ssh gets in and we do not, or trusts less than we do. */
+        /** Ignored, although it could explain why ssh connects when holdfast cannot, or why ssh is stricter. */
         MISSED
     }
 
@@ -64,7 +64,7 @@ final class SshKeywords {
         }
     }
 
-    /** Nothing for what ssh does not know. */
+    /** Returns how a keyword is handled; empty if ssh does not know it. */
     static Optional<Use> use(String keyword) {
         return Optional.ofNullable(USES.get(keyword));
     }

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What the command line decides about SSH.
+ * The SSH options from the command line.
  *
- * @param configFiles the user's ssh configuration, then the system's; missing files are no error
- * @param hostKeys what to do with unknown host keys
- * @param timeouts per phase
- * @param askPassword {@code -k}: password and keyboard-interactive logins are allowed, and the password is asked for
- * @param prompter asks the person
- * @param environment the process around us
- * @param notices told, once per text, what was ignored or skipped; from any thread
+ * @param configFiles the user's SSH configuration, then the system's; missing files are ignored
+ * @param hostKeys how to treat unknown host keys
+ * @param timeouts the timeouts per phase
+ * @param askPassword {@code -k}: prompt for a password and allow password and keyboard-interactive authentication
+ * @param prompter prompts the user
+ * @param environment the process environment
+ * @param notices receives each distinct warning about ignored or skipped items once, on any thread
  */
 public record SshOptions(
         List<Path> configFiles,
@@ -40,7 +40,7 @@ public record SshOptions(
                 notices);
     }
 
-    /** What ssh reads without {@code -F}. */
+    /** The files that ssh reads without {@code -F}. */
     static List<Path> usualConfigFiles(SshEnvironment environment) {
         return List.of(environment.sshDirectory().resolve("config"), Path.of("/etc/ssh/ssh_config"));
     }

@@ -2,6 +2,6 @@ package holdfast.node.ssh;
 
 import java.util.function.Consumer;
 
-/** What the ssh configuration may ask, and whom it tells. */
+/** The services needed to evaluate an SSH configuration, and the receiver of its warnings. */
 record Surroundings(
         SshEnvironment environment, CanonicalNames.Lookup lookup, MatchCommands commands, Consumer<String> notices) {}

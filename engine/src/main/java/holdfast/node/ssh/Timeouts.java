@@ -3,11 +3,11 @@ package holdfast.node.ssh;
 import java.time.Duration;
 
 /**
- * How long each phase of getting in may take.
+ * The timeouts for each phase of a login.
  *
- * @param resolve looking up the host's name
- * @param connect from the first packet until the host key is known (ssh's {@code ConnectTimeout} wins over it)
- * @param authenticate from there to the login; time that a person needs for a prompt does not count
+ * @param resolve for resolving the host name
+ * @param connect from the first packet until the host key is verified; ssh's {@code ConnectTimeout} overrides it
+ * @param authenticate from then until the login completes, excluding time spent at prompts
  */
 public record Timeouts(Duration resolve, Duration connect, Duration authenticate) {
 
@@ -18,14 +18,14 @@ public record Timeouts(Duration resolve, Duration connect, Duration authenticate
         return new Timeouts(Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(20));
     }
 
-    /** All of them longer or shorter by one factor. */
+    /** Returns all timeouts multiplied by a factor. */
     public Timeouts scaled(double factor) {
         return new Timeouts(scale(resolve, factor), scale(connect, factor), scale(authenticate, factor));
     }
 
     /**
-     * The same for whoever is waited for at night: a login that hangs, as root's does with a hung {@code /etc/pve}, is
-     * given up after half of the time for connecting, but not before 5 seconds.
+     * Returns timeouts for urgent, interactive use: a hanging login, such as root's with a hung {@code /etc/pve}, is
+     * abandoned after half the connect timeout, but no sooner than 5 seconds.
      */
     public Timeouts hasty() {
         Duration half = connect.dividedBy(2);

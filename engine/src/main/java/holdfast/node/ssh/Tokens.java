@@ -8,22 +8,22 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * What the percent signs of an ssh configuration stand for, as ssh_config(5) lists them.
+ * Expands the percent tokens listed in ssh_config(5).
  *
- * @param original the name as it was given ({@code %n})
+ * @param original the name as given ({@code %n})
  * @param host the name to connect to ({@code %h})
- * @param keyAlias {@code HostKeyAlias}, or what stands in for it ({@code %k})
- * @param jump the nearest jump host's name, or nothing ({@code %j})
+ * @param keyAlias {@code HostKeyAlias} or its default ({@code %k})
+ * @param jump the nearest jump host's name, or empty ({@code %j})
  */
 record Tokens(
         String original, String host, int port, String user, String keyAlias, String jump, SshEnvironment environment) {
 
     private static final String ALL = "CLdhijklnpru";
 
-    /** A command or a jump host: percent signs only. */
+    /** The tokens allowed in a proxy command or jump host, where nothing else is expanded. */
     private static final String OF_PROXY = "hknpr";
 
-    /** A file's name: a tilde, percent signs, and environment variables. */
+    /** Expands a tilde, percent tokens and environment variables in a path. */
     Path path(String value, SshConfigLine line) throws SshConfigException {
         String text = value;
         String home = "";
@@ -31,22 +31,22 @@ record Tokens(
             home = environment.home() + "/";
             text = text.substring(Math.min(2, text.length()));
         } else if (text.startsWith("~")) {
-            throw line.mistake("names another user's home directory, which is not supported here: " + value);
+            throw line.mistake("refers to another user's home directory, which is not supported: " + value);
         }
         return Path.of(home + expand(text, line, ALL, true)).toAbsolutePath();
     }
 
-    /** The command of a {@code Match exec}. */
+    /** Expands the command of a {@code Match exec}. */
     String command(String value, SshConfigLine line) throws SshConfigException {
         return expand(value, line, ALL, false);
     }
 
-    /** The value of a {@code ProxyCommand} or a {@code ProxyJump}, which ssh makes a command of. */
+    /** Expands a {@code ProxyCommand}, or a {@code ProxyJump}, which ssh turns into a command. */
     String proxy(String value, SshConfigLine line) throws SshConfigException {
         return expand(value, line, OF_PROXY, false);
     }
 
-    /** The value of {@code HostName}, which may have the given name in it, and nothing else. */
+    /** Expands {@code HostName}, where the only token is the original name. */
     static String hostName(String value, String original, SshConfigLine line) throws SshConfigException {
         StringBuilder out = new StringBuilder();
         for (int i = 0; i < value.length(); i++) {
@@ -57,14 +57,14 @@ record Tokens(
             }
             char next = ++i < value.length() ? value.charAt(i) : ' ';
             if (next != 'h' && next != '%') {
-                throw line.mistake("knows %%h and %%%% only, not %%%s".formatted(next));
+                throw line.mistake("supports only the tokens %%h and %%%%, not %%%s".formatted(next));
             }
             out.append(next == 'h' ? original : "%");
         }
         return out.toString();
     }
 
-    /** In one go, as ssh does it: what a token stands for is not looked through again. */
+    /** Expands in a single pass, as ssh does: substituted text is not scanned again. */
     private String expand(String value, SshConfigLine line, String known, boolean variables) throws SshConfigException {
         StringBuilder out = new StringBuilder();
         for (int i = 0; i < value.length(); i++) {
@@ -72,14 +72,14 @@ record Tokens(
             if (variables && value.startsWith("${", i)) {
                 int end = value.indexOf('}', i);
                 if (end < 0) {
-                    throw line.mistake("has a ${ without its }");
+                    throw line.mistake("has a ${ without a closing }");
                 }
                 out.append(variable(value.substring(i + 2, end), line));
                 i = end;
             } else if (c == '%') {
                 char token = ++i < value.length() ? value.charAt(i) : ' ';
                 if (token != '%' && known.indexOf(token) < 0) {
-                    throw line.mistake("holds %%%s, which has no meaning there".formatted(token == ' ' ? "" : token));
+                    throw line.mistake("contains the invalid token %%%s".formatted(token == ' ' ? "" : token));
                 }
                 out.append(token == '%' ? "%" : meaning(token));
             } else {
@@ -93,7 +93,8 @@ record Tokens(
         return environment
                 .variable()
                 .apply(name)
-                .orElseThrow(() -> line.mistake("names the environment variable %s, which is not set".formatted(name)));
+                .orElseThrow(
+                        () -> line.mistake("refers to the environment variable %s, which is not set".formatted(name)));
     }
 
     private String meaning(char token) {

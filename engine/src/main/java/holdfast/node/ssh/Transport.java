@@ -48,7 +48,7 @@ import org.apache.sshd.common.util.buffer.Buffer;
 import org.apache.sshd.common.util.threads.ThreadUtils;
 import org.apache.sshd.core.CoreModuleProperties;
 
-/** MINA's client, with everything that it does by default and we do not want switched off. */
+/** MINA's client with its unwanted default behavior disabled. */
 final class Transport extends SshClient {
 
     private final Trust trust;
@@ -59,7 +59,7 @@ final class Transport extends SshClient {
         this.notices = notices;
     }
 
-    /** A running client. The verifier comes first: without one, MINA accepts every host key. */
+    /** Starts a client. The verifier is set first: without one, MINA accepts every host key. */
     static Transport start(Trust trust, Consumer<String> notices) {
         Transport client = (Transport) ClientBuilder.builder()
                 .factory(() -> new Transport(trust, notices))
@@ -85,17 +85,18 @@ final class Transport extends SshClient {
             public void signalAuthenticationAttempt(
                     ClientSession session, String service, String old, boolean modified, String fresh) {
                 ConnectionContext.of(session).mayTryPassword();
-                ConnectionContext.of(session).offers("the password");
+                ConnectionContext.of(session).offers("password");
             }
         });
         client.addSessionListener(client.new Watcher());
         CoreModuleProperties.ABORT_ON_INVALID_CERTIFICATE.set(client, true);
         CoreModuleProperties.PASSWORD_PROMPTS.set(client, 1);
-        // Else MINA would send the password again when it is asked for interactively.
+        // Otherwise MINA would send the password again at a keyboard-interactive prompt.
         PropertyResolverUtils.updateProperty(client, UserInteraction.AUTO_DETECT_PASSWORD_PROMPT, false);
-        // A server that shuts us out says so and hangs up: what we had sent by then would cut off its word.
+        // A server that blocks us sends a message and disconnects. Data sent before then would cause that message to be
+        // lost.
         CoreModuleProperties.SEND_IMMEDIATE_IDENTIFICATION.set(client, false);
-        // Deadlines are ours.
+        // We enforce our own timeouts.
         CoreModuleProperties.AUTH_TIMEOUT.set(client, Duration.ZERO);
         CoreModuleProperties.IDLE_TIMEOUT.set(client, Duration.ZERO);
         CoreModuleProperties.NIO2_READ_TIMEOUT.set(client, Duration.ZERO);
@@ -105,8 +106,8 @@ final class Transport extends SshClient {
     }
 
     /**
-     * MINA lets a thread wait for each connect that is under way, and has only as many as there are NIO workers: two
-     * hosts that swallow connects would hold up all others until they are given up. Here each waits on its own.
+     * MINA blocks one thread per pending connect and has only as many as there are NIO workers, so two hosts that drop
+     * packets would delay all others until they time out. This factory gives each connect its own thread.
      */
     private static final class PatientConnects extends Nio2ServiceFactoryFactory {
         @Override
@@ -115,7 +116,7 @@ final class Transport extends SshClient {
         }
     }
 
-    /** Connects to an address, perhaps from a certain one of ours; cancelling the future ends the attempt. */
+    /** Connects to an address, optionally from a specific local address. Canceling the future aborts the attempt. */
     CompletableFuture<ClientSession> dial(
             InetSocketAddress address, Optional<InetAddress> from, ConnectionContext context) {
         CompletableFuture<ClientSession> result = new CompletableFuture<>();
@@ -144,7 +145,7 @@ final class Transport extends SshClient {
         return result;
     }
 
-    /** Gives a new session what MINA's own connect would have given it. */
+    /** Initializes a new session as MINA's own connect would. */
     ClientSession adopt(IoSession io, SocketAddress address, ConnectionContext context) {
         AbstractClientSession session = (AbstractClientSession) AbstractSession.getSession(io);
         session.setUsername(context.host.user());
@@ -159,7 +160,7 @@ final class Transport extends SshClient {
     private static boolean verify(Trust trust, ClientSession session, PublicKey key) {
         ConnectionContext context = ConnectionContext.of(session);
         if (context.keyScan.isPresent()) {
-            // The server has signed the exchange with this key: seen, and the connection goes no further.
+            // The server has signed the exchange with this key. Record it and end the connection.
             context.keyScan.get().seen(key);
             return false;
         }
@@ -172,7 +173,9 @@ final class Transport extends SshClient {
         }
     }
 
-    /** Sets up each session for its host before the first packet is sent, and tells its context what becomes of it. */
+    /**
+     * Configures each session for its host before the first packet is sent, and reports session events to its context.
+     */
     private final class Watcher implements SessionListener {
 
         @Override
@@ -227,13 +230,13 @@ final class Transport extends SshClient {
         @Override
         public void sessionDisconnect(Session session, int reason, String message, String language, boolean initiator) {
             if (!initiator) {
-                end(session, "the server said: " + Clean.line(String.valueOf(message), 200));
+                end(session, "disconnected by the server: " + Clean.line(String.valueOf(message), 200));
             }
         }
 
         @Override
         public void sessionClosed(Session session) {
-            end(session, "it was closed by the other side");
+            end(session, "connection closed by remote host");
         }
 
         private void end(Session session, String reason) {
@@ -244,7 +247,7 @@ final class Transport extends SshClient {
         }
     }
 
-    /** Notes which methods the server would accept, and offers only what the context may use. */
+    /** Records the authentication methods that the server accepts, and offers only those that the context allows. */
     private static final class LoginServiceFactory extends ClientUserAuthServiceFactory {
 
         @Override
@@ -266,7 +269,7 @@ final class Transport extends SshClient {
                 methods.sort((a, b) -> preferred.indexOf(a.getName()) - preferred.indexOf(b.getName()));
             }
             if (methods.isEmpty()) {
-                // The "none" request alone still tells what the server would accept.
+                // The "none" request alone still reveals which methods the server accepts.
                 methods.add(PublicKeyLogin.FACTORY);
             }
             client.setUserAuthFactories(methods);
@@ -284,7 +287,7 @@ final class Transport extends SshClient {
         }
     }
 
-    /** Keepalives as the host's configuration wants them. */
+    /** Sends keepalives as configured for the host. */
     private static final class HeartbeatServiceFactory extends ClientConnectionServiceFactory {
 
         @Override
@@ -300,7 +303,7 @@ final class Transport extends SshClient {
         }
     }
 
-    /** Answers a keyboard-interactive password question, once. */
+    /** Answers a keyboard-interactive password prompt, once. */
     private static final class Answers implements UserInteraction {
 
         @Override
@@ -318,7 +321,7 @@ final class Transport extends SshClient {
             if (prompts.length != 1 || echo[0] || context.password.isEmpty() || !context.mayTryPassword()) {
                 return null;
             }
-            context.offers("the password (keyboard-interactive)");
+            context.offers("password (keyboard-interactive)");
             return new String[] {context.password.get().reveal()};
         }
 

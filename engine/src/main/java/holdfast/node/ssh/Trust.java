@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
 
-/** Which host keys are believed: the known_hosts files of a run, read once, and the rules of {@link HostKeys}. */
+/** Decides which host keys are trusted, from the run's known_hosts files (read once) and the {@link HostKeys} mode. */
 final class Trust {
 
     private final HostKeys mode;
@@ -32,7 +32,7 @@ final class Trust {
         this.mode = mode;
     }
 
-    /** A host key that is not believed; the message says what to do. */
+    /** A host key is not trusted. The message says what to do. */
     static final class Distrust extends Exception {
 
         private static final long serialVersionUID = 1L;
@@ -46,7 +46,7 @@ final class Trust {
         }
     }
 
-    /** The types of the keys that are known for a host, in the order of the files; certificates first. */
+    /** Returns the types of a host's known keys in file order, certificates first. */
     Set<String> knownTypes(HostSettings host) throws Distrust {
         Set<String> types = new LinkedHashSet<>();
         List<KnownHosts.Entry> entries = entries(host, host.knownHostsName());
@@ -68,9 +68,9 @@ final class Trust {
     }
 
     /**
-     * Accepts a key, or says why not. The signature with the key, and on a certificate, have been verified.
+     * Accepts or rejects a key. The key exchange signature and any certificate signature have already been verified.
      *
-     * @throws Distrust when the key is unknown, changed or revoked
+     * @throws Distrust if the key is unknown, changed or revoked
      */
     void verify(HostSettings host, PublicKey key) throws Distrust {
         String name = host.knownHostsName();
@@ -85,7 +85,7 @@ final class Trust {
                 verify(host, certificate);
                 return;
             }
-            // As ssh does: without its authority a certificate is only the key inside.
+            // As in ssh, a certificate without a trusted CA is treated as a plain key.
         }
         if (has(entries, KnownHosts.Marker.PLAIN, blob)) {
             return;
@@ -94,7 +94,7 @@ final class Trust {
         if (has(portless, KnownHosts.Marker.PLAIN, blob)) {
             return;
         }
-        // The stricter of the command line and the ssh configuration.
+        // The stricter of the command line and the SSH configuration applies.
         if (mode == HostKeys.STRICT
                 || host.hostKeys().filter(HostKeys.STRICT::equals).isPresent()) {
             throw unknown(host, blob);
@@ -103,8 +103,8 @@ final class Trust {
     }
 
     /**
-     * What the files say of a key, without accepting or adding anything. Other than for a login, a key of another type
-     * does not speak against this one: a machine has several, and only one was asked for.
+     * Returns a key's status in the files without accepting or adding it. Unlike during a login, a known key of another
+     * type is not a conflict: a machine has several keys and only one was requested.
      */
     Presented.Standing standing(HostSettings host, PublicKey key) {
         byte[] blob = Blobs.of(Blobs.plain(key));
@@ -129,7 +129,7 @@ final class Trust {
     private void add(HostSettings host, String name, byte[] blob) throws Distrust {
         adding.lock();
         try {
-            // Another connection to the same host may have been faster.
+            // Another connection to the same host may have added the key already.
             List<KnownHosts.Entry> now = entries(host, name);
             if (has(now, KnownHosts.Marker.PLAIN, blob)) {
                 return;
@@ -142,7 +142,7 @@ final class Trust {
             try {
                 file(file).add(name, Blobs.typeOf(blob), blob, host.hashKnownHosts());
             } catch (IOException e) {
-                throw new Distrust("the key of %s could not be added to %s: %s".formatted(host.alias(), file, e));
+                throw new Distrust("failed to add the host key of %s to %s: %s".formatted(host.alias(), file, e));
             }
         } finally {
             adding.unlock();
@@ -159,14 +159,14 @@ final class Trust {
                 .filter(path -> !path.equals(HostSettings.NOWHERE))
                 .findFirst();
         return new Distrust(
-                "%s's host key is not known (%s %s): compare it with what the machine's console says, then use --host-keys accept-new, or %s"
+                "unknown host key for %s (%s %s): verify the fingerprint on the host's console, then use --host-keys accept-new, or %s"
                         .formatted(
                                 host.alias(),
                                 Blobs.typeOf(blob),
                                 Blobs.fingerprint(blob),
                                 file.isPresent()
-                                        ? "add it: %s >> %s".formatted(scan, file.get())
-                                        : "name a file for it with UserKnownHostsFile, which is none or /dev/null"));
+                                        ? "add the key: %s >> %s".formatted(scan, file.get())
+                                        : "set UserKnownHostsFile to a file (it is currently none or /dev/null)"));
     }
 
     private static void refuseChanged(HostSettings host, byte[] blob, List<KnownHosts.Entry> entries) throws Distrust {
@@ -182,7 +182,7 @@ final class Trust {
                 .findFirst()
                 .orElse(plain.get(0));
         throw new Distrust(
-                "host key changed for %s: expected %s in known_hosts %s, got %s %s: if the machine was reinstalled, remove the old key with: ssh-keygen -f %s -R '%s'"
+                "host key changed for %s: expected %s in known_hosts %s, got %s %s; if the host was reinstalled, remove the old key: ssh-keygen -f %s -R '%s'"
                         .formatted(
                                 host.alias(),
                                 Blobs.fingerprint(expected.blob()),
@@ -198,15 +198,17 @@ final class Trust {
             throws Distrust {
         for (Path path : host.revokedHostKeys()) {
             if (revoked(path).has(blob)) {
-                throw new Distrust("%s uses a key that is revoked in %s: %s %s: do not log in to it"
+                throw new Distrust("%s presented a key that is revoked in %s (%s %s): do not log in to this host"
                         .formatted(host.alias(), path, Blobs.typeOf(blob), Blobs.fingerprint(blob)));
             }
         }
         for (List<KnownHosts.Entry> list : List.of(entries, portless)) {
             for (KnownHosts.Entry entry : list) {
                 if (entry.marker() == KnownHosts.Marker.REVOKED && Arrays.equals(entry.blob(), blob)) {
-                    throw new Distrust("%s uses a key that is revoked in known_hosts %s: %s %s: do not log in to it"
-                            .formatted(host.alias(), entry.place(), Blobs.typeOf(blob), Blobs.fingerprint(blob)));
+                    throw new Distrust(
+                            "%s presented a key that is revoked in known_hosts %s: %s %s; do not log in to this host"
+                                    .formatted(
+                                            host.alias(), entry.place(), Blobs.typeOf(blob), Blobs.fingerprint(blob)));
                 }
             }
         }
@@ -215,23 +217,24 @@ final class Trust {
     private static void verify(HostSettings host, OpenSshCertificate certificate) throws Distrust {
         String id = Clean.line(String.valueOf(certificate.getId()), 80);
         if (certificate.getType() != OpenSshCertificate.Type.HOST) {
-            throw new Distrust("%s showed certificate '%s', which is not for hosts".formatted(host.alias(), id));
+            throw new Distrust(
+                    "%s presented certificate '%s', which is not a host certificate".formatted(host.alias(), id));
         }
         if (!OpenSshCertificate.isValidNow(certificate)) {
             throw new Distrust(
-                    "the host certificate '%s' of %s is expired or not valid yet: renew it, or check this machine's clock"
+                    "the host certificate '%s' of %s has expired or is not yet valid: renew it, or check this machine's clock"
                             .formatted(id, host.alias()));
         }
         if (!certificate.getCriticalOptions().isEmpty()) {
-            throw new Distrust(
-                    "the host certificate '%s' of %s has options that are not known".formatted(id, host.alias()));
+            throw new Distrust("the host certificate '%s' of %s contains unsupported critical options"
+                    .formatted(id, host.alias()));
         }
         String name = host.hostKeyAlias().orElse(host.host()).toLowerCase(Locale.ROOT);
         Collection<String> principals = certificate.getPrincipals();
         if (principals != null
                 && !principals.isEmpty()
                 && principals.stream().noneMatch(principal -> Glob.matches(principal, name))) {
-            throw new Distrust("the host certificate '%s' of %s is for %s, not for %s"
+            throw new Distrust("the host certificate '%s' of %s is valid for %s, not for %s"
                     .formatted(id, host.alias(), Clean.line(String.join(", ", principals), 200), name));
         }
     }
@@ -240,7 +243,7 @@ final class Trust {
         return entries.stream().anyMatch(entry -> entry.marker() == marker && Arrays.equals(entry.blob(), blob));
     }
 
-    /** The lines for the host itself, which ssh also accepts for its other ports. */
+    /** Returns the entries without a port, which ssh also accepts for the host's other ports. */
     private List<KnownHosts.Entry> withoutPort(HostSettings host) throws Distrust {
         return host.port() == 22 || host.hostKeyAlias().isPresent()
                 ? List.of()
@@ -264,7 +267,7 @@ final class Trust {
                 known = RevokedKeys.read(path);
             } catch (IOException e) {
                 throw new Distrust(
-                        "RevokedHostKeys: %s cannot be read, so no host key is believed: %s".formatted(path, e));
+                        "cannot read RevokedHostKeys file %s, so all host keys are rejected: %s".formatted(path, e));
             }
             revoked.put(path, known);
         }
@@ -282,7 +285,7 @@ final class Trust {
                     files.put(path, known);
                 }
             } catch (IOException e) {
-                throw new Distrust("%s cannot be read: %s".formatted(path, e));
+                throw new Distrust("cannot read %s: %s".formatted(path, e));
             } finally {
                 adding.unlock();
             }

@@ -27,8 +27,8 @@ import org.apache.sshd.common.util.net.SshdSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A direct-tcpip channel through a jump host that carries a whole SSH session: the session above it takes it for a
- * network connection. No local port is opened, and the jump host resolves the target's name.
+ * A direct-tcpip channel through a jump host that serves as the network connection of another SSH session. No local
+ * port is opened, and the jump host resolves the target's name.
  */
 final class Tunnel extends ChannelDirectTcpip {
 
@@ -47,7 +47,7 @@ final class Tunnel extends ChannelDirectTcpip {
         this.port = port;
     }
 
-    /** Asks the jump host for a channel to the target, and starts a session over it. */
+    /** Requests a channel to the target from the jump host and starts a session over it. */
     static CompletableFuture<ClientSession> dial(Transport transport, ClientSession jump, ConnectionContext context)
             throws IOException {
         Tunnel tunnel = new Tunnel(transport, context, context.host.host(), context.host.port());
@@ -57,7 +57,7 @@ final class Tunnel extends ChannelDirectTcpip {
             if (!future.isOpened()) {
                 Throwable failure = future.getException();
                 tunnel.ready.completeExceptionally(
-                        failure == null ? new IOException("the channel was not opened") : failure);
+                        failure == null ? new IOException("failed to open the channel") : failure);
             }
         });
         var unused = tunnel.ready.whenComplete((session, failure) -> {
@@ -68,10 +68,10 @@ final class Tunnel extends ChannelDirectTcpip {
         return tunnel.ready;
     }
 
-    /** Whether a failure was the jump host's own no, and not its word that the host behind cannot be reached. */
+    /** Whether the jump host itself refused the tunnel, as opposed to reporting that the target is unreachable. */
     static boolean isRefusal(@Nullable Throwable failure) {
         if (failure instanceof SshChannelOpenException refusal) {
-            // OpenSSH tells the end of its file descriptors as a connect that failed, without a reason.
+            // OpenSSH reports running out of file descriptors as a failed connect without a reason.
             return refusal.getReasonCode() != SshConstants.SSH_OPEN_CONNECT_FAILED
                     || String.valueOf(refusal.getMessage()).equals("open failed");
         }
@@ -84,7 +84,7 @@ final class Tunnel extends ChannelDirectTcpip {
         if (!isOpen()) {
             return;
         }
-        // Still on the thread that reads from the jump host: no byte of the target can be missed.
+        // This still runs on the thread that reads from the jump host, so no data from the target can be missed.
         Wire started = new Wire();
         wire = started;
         try {
@@ -130,7 +130,7 @@ final class Tunnel extends ChannelDirectTcpip {
         }
     }
 
-    /** What the session above sees. */
+    /** The connection as seen by the tunneled session. */
     private final class Wire extends AbstractCloseable implements IoSession {
 
         private static final AtomicLong IDS = new AtomicLong(1L << 32);
@@ -160,7 +160,7 @@ final class Tunnel extends ChannelDirectTcpip {
 
         @Override
         public IoWriteFuture writeBuffer(Buffer buffer) throws IOException {
-            // A copy: the channel wraps what it is given in place, and would spoil this session's packet.
+            // Copy the data: the channel wraps its input in place, which would corrupt this session's packet.
             byte[] bytes = Arrays.copyOfRange(buffer.array(), buffer.rpos(), buffer.wpos());
             return out.writeBuffer(new ByteArrayBuffer(bytes));
         }

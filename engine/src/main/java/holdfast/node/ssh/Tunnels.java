@@ -11,22 +11,25 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The ways through one jump host that are in use. All share one connection, so their number is found as TCP's slow start finds its
- * window: few at first, one more for each visit that has ended, fewer after a slow login or a refusal. Waiting for one's turn is our
- * own doing and no trouble of the host behind, so it takes as long as it takes. Where all stand still for a while, one more goes in.
+ * Limits the concurrent tunnels through one jump host. They share one connection, so the limit adapts like TCP slow
+ * start: it starts low, grows by one for each completed session, and shrinks after a slow login or a refusal. Waiting
+ * for a slot is not the target's fault and has no timeout. If all tunnels stall for a while, one more is admitted.
  */
 final class Tunnels {
 
-    /** So many log in at a time, and so many are asked of any jump host. */
+    /** The maximum number of concurrent logins, and the number of tunnels that any jump host is expected to support. */
     static final int FEW = 10;
 
-    /** Each takes a file descriptor there, of usually 1,024; MaxSessions does not count them (sshd_config(5)). */
+    /**
+     * Each tunnel uses one of the jump host's file descriptors (usually 1,024); MaxSessions does not apply
+     * (sshd_config(5)).
+     */
     static final int MOST = 250;
 
-    /** A login that takes so long stands behind too much of others, or its host is dead. */
+    /** A login this slow is either queued behind too much other traffic, or its host is down. */
     static final Duration SLOW = Duration.ofSeconds(2);
 
-    /** Only the first in line watches for room. */
+    /** Only the first waiting thread checks for a free slot. */
     private final Lock line = new ReentrantLock(true);
 
     private final LongSupplier clock;
@@ -40,20 +43,24 @@ final class Tunnels {
     private long moved;
     private long lastMany;
 
-    /** @param clock in nanoseconds */
+    /**
+     * Creates a limiter.
+     *
+     * @param clock in nanoseconds
+     */
     Tunnels(LongSupplier clock) {
         this.clock = clock;
         this.moved = clock.getAsLong();
         this.lastMany = moved;
     }
 
-    /** The right to one tunnel. */
+    /** A permit for one tunnel. */
     final class Turn {
         private final long number = ++turns;
         private final int inUseThen = inUse.size() + 1;
         private long dialled = clock.getAsLong();
 
-        /** Not before it dials and not after the key exchange: then it may be a person that is waited for. */
+        /** False before connecting and after the key exchange, when the delay may be a user prompt. */
         private boolean awaitsHost;
 
         private Turn() {}
@@ -79,7 +86,10 @@ final class Tunnels {
             }
         }
 
-        /** It was refused by the jump host, and given back. Whether that may have been for their number. */
+        /**
+         * Records that the jump host refused this tunnel, which has been released. Returns whether the number of
+         * tunnels may be the cause.
+         */
         boolean refused() {
             synchronized (Tunnels.this) {
                 backOff();
@@ -87,7 +97,7 @@ final class Tunnels {
             }
         }
 
-        /** Gives it back; a second time does nothing. */
+        /** Releases the slot. Idempotent. */
         void leave() {
             synchronized (Tunnels.this) {
                 if (inUse.remove(this)) {
@@ -107,20 +117,20 @@ final class Tunnels {
             return clock.getAsLong() - dialled >= SLOW.toNanos();
         }
 
-        /** It is not a full line that holds it up where a later one has got in, or no script is on its way. */
+        /** Congestion is ruled out as the cause if a later login has succeeded or no script is being sent. */
         private boolean isSilent() {
             return awaitsHost && isSlow() && (newestLoggedIn > number || logins.size() == inUse.size());
         }
     }
 
-    /** Takes one that is free. */
+    /** Takes a slot if one is free. */
     synchronized Optional<Turn> tryEnter() {
         return hasRoom() ? Optional.of(take()) : Optional.empty();
     }
 
     /**
-     * Takes one beyond the limit, and waits only for logins that have just begun. Each who is in may need such ones, too: few others
-     * are let in until all have left.
+     * Takes a slot regardless of the limit, waiting only for logins that have just started. Every open session may need
+     * such a slot too, so the limit stays low until all have closed.
      */
     synchronized Turn enterUrgently() throws InterruptedException {
         while (logins.stream().filter(turn -> !turn.isSlow()).count() >= FEW) {
@@ -132,9 +142,9 @@ final class Tunnels {
     }
 
     /**
-     * Waits for one.
+     * Waits for a slot.
      *
-     * @param standstill after so long without anybody coming or going one more is let in
+     * @param standstill how long without any tunnel opening or closing before one more is admitted
      */
     Turn enter(Duration standstill) throws InterruptedException {
         line.lockInterruptibly();
@@ -145,15 +155,15 @@ final class Tunnels {
         }
     }
 
-    /** The same for whom the jump host has refused among many; the others pass him. */
+    /** Waits until few tunnels are open, to retry one that was refused under load. Other callers may overtake it. */
     Turn enterAmongFew(Duration standstill) throws InterruptedException {
-        // The jump host closes its ends later than we do.
+        // The jump host closes its side later than we do.
         return enterWhen(() -> inUse.size() < FEW && clock.getAsLong() - lastMany >= SLOW.toNanos(), standstill);
     }
 
     private synchronized Turn enterWhen(BooleanSupplier mayEnter, Duration standstill) throws InterruptedException {
         while (!mayEnter.getAsBoolean() && clock.getAsLong() - moved < standstill.toNanos()) {
-            // Silence is not told by anybody.
+            // Poll, because no event signals that a login has become unresponsive.
             wait(100);
         }
         return take();

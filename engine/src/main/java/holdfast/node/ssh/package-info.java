@@ -1,4 +1,4 @@
-/** The only user of Apache MINA SSHD. */
+/** SSH connections. The only package that uses Apache MINA SSHD. */
 @NullMarked
 package holdfast.node.ssh;
 
