@@ -22,12 +22,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An inventory against the member lists of the clusters that its hosts belong to.
+ * An inventory compared with the member lists of the clusters that its hosts belong to.
  *
- * @param clusters how many clusters were read
- * @param missing members that no host of the inventory corresponds to
- * @param strangers hosts that are in no cluster, or not in the one that they should be in
- * @param unknown hosts that were read but did not tell whether they are in a cluster
+ * @param clusters the number of clusters read
+ * @param missing members without a matching inventory host
+ * @param strangers hosts that are in no cluster, or not in the expected one
+ * @param unknown hosts that responded but whose membership could not be determined
  */
 public record Comparison(
         int clusters, List<NotInInventory> missing, List<NotInCluster> strangers, List<Unknown> unknown) {
@@ -39,13 +39,13 @@ public record Comparison(
     }
 
     /**
-     * A member that exists but is not in the inventory.
+     * A cluster member that is not in the inventory.
      *
-     * @param cluster the cluster's name, as it was said
+     * @param cluster the cluster's name, as reported
      * @param clusterId the SHA-256 of its CA certificate
-     * @param member the node's name, as it was said
-     * @param addresses where the cluster reaches it, as they were said
-     * @param toldBy the inventory's hosts that list it
+     * @param member the node's name, as reported
+     * @param addresses its cluster addresses, as reported
+     * @param toldBy the inventory hosts that list it
      */
     public record NotInInventory(
             String cluster, Optional<String> clusterId, String member, List<String> addresses, List<String> toldBy) {
@@ -56,27 +56,27 @@ public record Comparison(
     }
 
     /**
-     * A host that its cluster does not know.
+     * A host that is not a member of its expected cluster.
      *
      * @param host its name in the inventory
-     * @param reason what is odd about it
-     * @param cluster the cluster that it should be in, as it was said
+     * @param reason the kind of mismatch
+     * @param cluster the expected cluster's name, as reported
      * @param message one sentence
      */
     public record NotInCluster(String host, Reason reason, String cluster, String message) {}
 
-    /** What is odd about a host. */
+    /** The kind of mismatch. */
     public enum Reason {
-        /** It does not answer, and the cluster of its group's other hosts does not list it. */
+        /** The host is unreachable, and the cluster of its group's other hosts does not list it. */
         UNLISTED,
-        /** It says that it is in no cluster. */
+        /** The host reports that it is standalone. */
         STANDALONE,
-        /** It is in another cluster than its group's other hosts. */
+        /** The host is in a different cluster than its group's other hosts. */
         OTHER_CLUSTER,
-        /** It believes to be a member; the others do not list it. */
+        /** The host considers itself a member, but the other members do not list it. */
         REMOVED;
 
-        /** As reports spell it. */
+        /** The name used in reports. */
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
@@ -85,19 +85,19 @@ public record Comparison(
     /**
      * A host whose membership could not be read.
      *
-     * @param why a sentence
+     * @param why the reason, as a sentence
      */
     public record Unknown(String host, String why) {}
 
-    // ------------------------------------------------------------------ what is compared
+    // ------------------------------------------------------------------ inputs
 
     /**
-     * A host of the inventory.
+     * An inventory host.
      *
-     * @param name its name there
-     * @param addresses its address there, and the one that was reached
+     * @param name its name in the inventory
+     * @param addresses its inventory address and the address that was reached
      * @param groups its groups, {@code all} first, the most specific last
-     * @param standing what is known of its membership
+     * @param standing its membership status
      */
     public record Candidate(String name, List<String> addresses, List<String> groups, Standing standing) {
         public Candidate {
@@ -106,34 +106,34 @@ public record Comparison(
         }
     }
 
-    /** What is known of a host's membership. */
+    /** A host's membership status. */
     public sealed interface Standing {}
 
-    /** It was not selected for this run. */
+    /** The host was not selected for this run. */
     public record NotAsked() implements Standing {}
 
-    /** It could not be read at all. */
+    /** The host could not be read at all. */
     public record Silent() implements Standing {}
 
-    /** It was read, but not whether it is in a cluster. */
+    /** The host responded, but its membership could not be read. */
     public record Unclear(String why) implements Standing {}
 
     /**
-     * It is in no cluster.
+     * The host is not in a cluster.
      *
-     * @param proxmox whether it could be in one
+     * @param proxmox whether it runs Proxmox VE and so could be
      */
     public record Outside(boolean proxmox) implements Standing {}
 
     /**
-     * It says that it is in a cluster.
+     * The host reports that it is in a cluster.
      *
-     * @param key what tells this cluster from others
+     * @param key the cluster's unique key
      * @param cluster the cluster's name
      * @param id the SHA-256 of its CA certificate
-     * @param node its own name there
-     * @param version of the configuration that it has
-     * @param members whom it lists: the addresses of each by name
+     * @param node the host's node name
+     * @param version the version of its cluster configuration
+     * @param members the addresses of the members it lists, by name
      */
     public record Inside(
             String key,
@@ -159,7 +159,7 @@ public record Comparison(
 
     // ------------------------------------------------------------------ the comparison
 
-    /** Compares the whole inventory, in its order, with what its hosts said. */
+    /** Compares the entire inventory, in order, with what its hosts reported. */
     public static Comparison of(List<Candidate> hosts) {
         return new Work(hosts).compare();
     }
@@ -167,13 +167,13 @@ public record Comparison(
     private static final class Work {
 
         private final List<Candidate> hosts;
-        /** The clusters by key, with the hosts that say that they are members. */
+        /** The hosts that report being members, by cluster key. */
         private final Map<String, List<Candidate>> clusters = new LinkedHashMap<>();
 
         private final Set<Candidate> removed = new HashSet<>();
         private final Map<String, Set<Candidate>> byName = new HashMap<>();
         private final Map<String, Set<Candidate>> byAddress = new HashMap<>();
-        /** Hosts that did not say who they are, and that a cluster lists. */
+        /** Hosts that did not report a membership but are listed by a cluster. */
         private final Map<Candidate, String> listedIn = new HashMap<>();
 
         private final Map<String, Tally> tallies = new HashMap<>();
@@ -226,8 +226,8 @@ public record Comparison(
         }
 
         /**
-         * Most of the others do not list it; where they are divided evenly, the newer configuration is right. One liar
-         * cannot talk the members of a larger cluster out of it.
+         * Whether most other members do not list this host; on a tie, the newer configuration wins. A single faulty or
+         * malicious node cannot outvote a larger cluster.
          */
         private static boolean isRemoved(Candidate host, List<Candidate> members) {
             String name = inside(host).node();
@@ -248,13 +248,13 @@ public record Comparison(
 
         // -------------------------------------------------------------- members without a host
 
-        /** A member as all lists of its cluster together have it. */
+        /** A member, merged from all member lists of its cluster. */
         private record Listed(Inside cluster, String name, Set<String> addresses, Set<String> toldBy) {}
 
         private List<NotInInventory> missing() {
             List<Listed> open = new ArrayList<>();
             clusters.values().forEach(members -> open.addAll(listed(members)));
-            // Addresses say more than names, which two clusters may share: they go first, for all clusters.
+            // Match by address first, for all clusters, because two clusters may use the same node names.
             match(
                     open,
                     member -> candidates(
@@ -275,7 +275,7 @@ public record Comparison(
                     .toList();
         }
 
-        /** The members of one cluster that did not tell of themselves. */
+        /** Returns the members of one cluster that did not respond themselves. */
         private List<Listed> listed(List<Candidate> members) {
             Map<String, Listed> all = new LinkedHashMap<>();
             for (Candidate teller : members) {
@@ -299,10 +299,10 @@ public record Comparison(
                     .collect(Collectors.toCollection(LinkedHashSet::new));
         }
 
-        /** A member and a host that may be the same, and how many groups speak for it. */
+        /** A possible match between a member and a host, with the number of groups that support it. */
         private record Pair(Listed member, Candidate host, long groups) {}
 
-        /** Takes away the members that a host corresponds to: each host once, and first where its groups are. */
+        /** Removes the members that match a host. Each host matches once, preferring the cluster of its groups. */
         private void match(List<Listed> open, Function<Listed, Set<Candidate>> found, Predicate<Candidate> may) {
             Map<String, Set<String>> groups = new HashMap<>();
             clusters.forEach((key, members) -> groups.put(
@@ -331,12 +331,12 @@ public record Comparison(
 
         // -------------------------------------------------------------- hosts without a cluster
 
-        /** How many hosts of a group are where. */
+        /** Counts a group's hosts by cluster. */
         private static final class Tally {
             final Map<String, Integer> inside = new HashMap<>();
             int outside;
 
-            /** The only cluster of the others, and how many they are; empty when there is none or more than one. */
+            /** Returns the cluster of the other hosts and their count; empty unless there is exactly one. */
             Optional<Map.Entry<String, Integer>> only(Candidate but) {
                 Map<String, Integer> others = new HashMap<>(inside);
                 int alone = outside;
@@ -374,7 +374,7 @@ public record Comparison(
             }
         }
 
-        /** Where the others of a host's closest group are, when they are all in one cluster. */
+        /** The cluster that all other hosts of a host's most specific group belong to. */
         private record Company(Inside cluster, int count, String group) {}
 
         private Optional<Company> company(Candidate host) {
@@ -382,9 +382,8 @@ public record Comparison(
                 String group = host.groups().get(i);
                 Tally tally = tallies.get(group);
                 if (tally != null && tally.hasOthers(host)) {
-                    // These two every inventory has by itself.
-                    String name =
-                            group.equals("all") || group.equals("ungrouped") ? "the inventory" : "its group " + group;
+                    // These two groups are implicit in every inventory.
+                    String name = group.equals("all") || group.equals("ungrouped") ? "the inventory" : "group " + group;
                     return tally.only(host)
                             .map(only -> new Company(
                                     inside(Objects.requireNonNull(clusters.get(only.getKey()))
@@ -404,7 +403,7 @@ public record Comparison(
                             host.name(),
                             Reason.REMOVED,
                             inside.cluster(),
-                            "it believes to be %s of cluster %s, but %s not list it: it was removed and goes on with its old configuration, or missed a change"
+                            "the host considers itself node %s of cluster %s, but %s not list it: it was removed and still uses its old configuration, or it missed a configuration change"
                                     .formatted(inside.node(), inside.cluster(), tellers(host, inside))));
                 case Inside inside ->
                     company(host)
@@ -414,7 +413,7 @@ public record Comparison(
                                     host.name(),
                                     Reason.OTHER_CLUSTER,
                                     company.cluster().cluster(),
-                                    "it is in cluster %s%s, but the %d others of %s are in cluster %s%s"
+                                    "the host is in cluster %s%s, but the %d other hosts in %s are in cluster %s%s"
                                             .formatted(
                                                     inside.cluster(),
                                                     id(inside, company.cluster()),
@@ -430,7 +429,7 @@ public record Comparison(
                                     host.name(),
                                     Reason.UNLISTED,
                                     company.cluster().cluster(),
-                                    "it does not answer, and cluster %s, where the others of %s are, has no member of its name or address"
+                                    "the host is unreachable, and no member of cluster %s (the cluster of the other hosts in %s) has its name or address"
                                             .formatted(company.cluster().cluster(), company.group())));
                 case Outside outside -> Optional.empty();
                 case Silent silent -> Optional.empty();
@@ -448,7 +447,7 @@ public record Comparison(
                         host.name(),
                         Reason.STANDALONE,
                         cluster.cluster(),
-                        "it says that it stands alone, but cluster %s lists a member at its address"
+                        "the host is standalone, but cluster %s lists a member with its address"
                                 .formatted(cluster.cluster())));
             }
             return company(host)
@@ -457,7 +456,7 @@ public record Comparison(
                             host.name(),
                             Reason.STANDALONE,
                             company.cluster().cluster(),
-                            "it stands alone, but the %d others of %s are in cluster %s"
+                            "the host is standalone, but the %d other hosts in %s are in cluster %s"
                                     .formatted(
                                             company.count(),
                                             company.group(),
@@ -472,7 +471,7 @@ public record Comparison(
             return names.size() == 1 ? names.get(0) + " does" : Plural.list(names, 4) + " do";
         }
 
-        /** Two clusters of one name are told apart by their CA. */
+        /** Distinguishes two clusters with the same name by their CA. */
         private static String id(Inside one, Inside other) {
             return one.cluster().equals(other.cluster())
                     ? one.id()

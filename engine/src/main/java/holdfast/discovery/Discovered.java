@@ -16,12 +16,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A cluster that was discovered: what one member told, and what each of them presented.
+ * A discovered cluster: the member list from one member, and the host keys that each member presented.
  *
- * @param roster what was told
- * @param address the address of the member that told, as {@code 192.0.2.1:22}
- * @param user who logged in there
- * @param members in the roster's order
+ * @param roster the member list
+ * @param address the address of the member that was queried, such as {@code 192.0.2.1:22}
+ * @param user the login user on that member
+ * @param members in roster order
  */
 public record Discovered(Roster roster, String address, String user, List<Member> members) {
 
@@ -30,12 +30,12 @@ public record Discovered(Roster roster, String address, String user, List<Member
     }
 
     /**
-     * One member after its host keys were compared.
+     * A member after host key verification.
      *
-     * @param entry what the cluster says of it
-     * @param host the name or address to give to ssh
-     * @param endpoint where that leads; empty when nobody tells its address
-     * @param check what became of its keys
+     * @param entry the cluster's information about it
+     * @param host the name or address to pass to ssh
+     * @param endpoint the resolved endpoint; empty if its address is unknown
+     * @param check the result of the verification
      */
     public record Member(Roster.Entry entry, String host, Optional<HostKeyScanner.Endpoint> endpoint, KeyCheck check) {
 
@@ -54,7 +54,9 @@ public record Discovered(Roster roster, String address, String user, List<Member
         }
     }
 
-    /** The exit code: 3 when something could not be told, 1 when a key is wrong, 0 when all were verified. */
+    /**
+     * Returns the exit code: 3 if anything could not be determined, 1 for a key mismatch, 0 if all keys were verified.
+     */
     public int exitCode() {
         boolean unknown = !roster.doubts().isEmpty()
                 || members.stream()
@@ -80,11 +82,11 @@ public record Discovered(Roster roster, String address, String user, List<Member
                 .toList();
     }
 
-    /** A whole {@code known_hosts} file: the verified keys, and as comments what was not written and why. */
+    /** Returns a complete {@code known_hosts} file: the verified keys, with comments on what was omitted and why. */
     public String knownHosts(Instant now, String version) {
         StringBuilder text = new StringBuilder();
         text.append("# Host keys of %s, written by holdfast %s on %s.\n".formatted(title(), version, time(now)));
-        text.append("# Each was known to the cluster (or to the node, as its own), and presented by the node.\n");
+        text.append("# Each key was presented by the node and verified against a trusted copy.\n");
         for (Member member : members) {
             switch (member.check().state()) {
                 case VERIFIED ->
@@ -92,7 +94,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
                             .keys()
                             .forEach(key -> text.append(member.line(key)).append('\n'));
                 case UNANSWERED -> {
-                    text.append("# %s did not answer. The cluster knows its key, but that was not checked:\n"
+                    text.append("# %s did not respond. Its key as stored in the cluster could not be verified:\n"
                             .formatted(member.name()));
                     member.check()
                             .keys()
@@ -100,11 +102,11 @@ public record Discovered(Roster roster, String address, String user, List<Member
                                     text.append("# ").append(member.line(key)).append('\n'));
                 }
                 case MISMATCH ->
-                    text.append("# %s presents a key that it should not have: none of its keys is written.\n"
+                    text.append("# %s presented an unexpected host key: all of its keys are omitted.\n"
                             .formatted(member.name()));
                 case UNVERIFIED ->
-                    text.append(
-                            "# %s presents keys that nobody vouches for: none is written.\n".formatted(member.name()));
+                    text.append("# %s presented host keys that could not be verified: all are omitted.\n"
+                            .formatted(member.name()));
             }
         }
         return text.toString();
@@ -122,30 +124,30 @@ public record Discovered(Roster roster, String address, String user, List<Member
 
     // ------------------------------------------------------------------ the inventory
 
-    /** What needs no quotes in YAML 1.1, unless it is one of the words below. */
+    /** Values that need no quotes in YAML 1.1, except for the words below. */
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z][A-Za-z0-9_.-]*|(\\d{1,3}\\.){3}\\d{1,3}");
 
     private static final Set<String> NO_TEXT = Set.of("y", "n", "yes", "no", "true", "false", "on", "off", "null");
 
     /**
-     * The inventory in Ansible's YAML.
+     * Returns the inventory in Ansible's YAML format.
      *
-     * @param become whether the login becomes root with sudo
-     * @param keysIn where the verified keys are written; empty when nowhere
+     * @param become whether to become root with sudo
+     * @param keysIn the file with the verified keys; empty if they are not saved
      */
     public String inventory(Instant now, String version, boolean become, Optional<String> keysIn) {
         StringBuilder text = new StringBuilder();
         comment(
                 text,
                 "",
-                "%s as %s knows it: %s."
+                "%s, as reported by %s: %s."
                         .formatted(capital(title()), roster.self(), Plural.count(members.size(), "member")));
         comment(
                 text,
                 "",
                 "Written by holdfast %s on %s, read from %s as %s."
                         .formatted(version, time(now), Clean.line(address, 100), Clean.line(user, 64)));
-        roster.authority().ifPresent(id -> comment(text, "", "SHA-256 of its CA certificate: " + id));
+        roster.authority().ifPresent(id -> comment(text, "", "SHA-256 fingerprint of the CA certificate: " + id));
         comment(
                 text,
                 "",
@@ -153,12 +155,12 @@ public record Discovered(Roster roster, String address, String user, List<Member
                         .formatted(
                                 count(KeyCheck.State.VERIFIED),
                                 members.size(),
-                                keysIn.map(file -> ", in " + Clean.line(file, 300))
-                                        .orElse(", not written")));
-        roster.doubts().forEach(doubt -> comment(text, "", "Not sure: " + doubt));
+                                keysIn.map(file -> ", saved in " + Clean.line(file, 300))
+                                        .orElse(", not saved")));
+        roster.doubts().forEach(doubt -> comment(text, "", "Warning: " + doubt));
         text.append("all:\n");
         if (roster.cluster().isEmpty()) {
-            // Variables of all would hold for other files of the same inventory, too.
+            // Variables of the "all" group would also apply to other files of the same inventory.
             text.append("  hosts:\n");
             members.forEach(member -> host(text, member, "    ", 22, true, become));
             return text.toString();
@@ -177,7 +179,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
         return text.toString();
     }
 
-    /** What most members have stands once, in the group's variables. */
+    /** Returns the port of most members, which is set once in the group's variables. */
     private int commonPort() {
         Map<Integer, Long> counts = members.stream()
                 .flatMap(member -> member.endpoint().stream())
@@ -190,7 +192,11 @@ public record Discovered(Roster roster, String address, String user, List<Member
                 .orElse(22);
     }
 
-    /** @param common the port that the group's variables name already */
+    /**
+     * Appends one host.
+     *
+     * @param common the port already set in the group's variables
+     */
     private void host(StringBuilder text, Member member, String indent, int common, boolean login, boolean become) {
         KeyCheck check = member.check();
         String keys = check.keys().stream().map(HostKey::toString).collect(Collectors.joining(", "));
@@ -199,12 +205,12 @@ public record Discovered(Roster roster, String address, String user, List<Member
                 indent,
                 switch (check.state()) {
                     case VERIFIED -> "verified: " + keys;
-                    case MISMATCH -> "WRONG HOST KEY, do not log in before you know why:";
+                    case MISMATCH -> "HOST KEY MISMATCH, do not log in until you know the cause:";
                     case UNVERIFIED -> "host key not verified:";
                     case UNANSWERED ->
                         keys.isEmpty()
-                                ? "did not answer:"
-                                : "did not answer, and was not checked; the cluster knows " + keys;
+                                ? "did not respond:"
+                                : "did not respond; unverified key stored in the cluster: " + keys;
                 });
         check.remarks().forEach(remark -> comment(text, indent, "  " + remark));
         text.append(indent).append(scalar(member.name())).append(":\n");
@@ -235,8 +241,8 @@ public record Discovered(Roster roster, String address, String user, List<Member
     }
 
     /**
-     * A name for the group that Ansible takes without a warning: letters, digits and underscores, no digit first, not
-     * the name of a host, and none that Ansible keeps for itself.
+     * Returns a group name that Ansible accepts without a warning: letters, digits and underscores, not starting with a
+     * digit, and neither a host's name nor a reserved one.
      */
     String group() {
         String name = roster.cluster().orElse("").replaceAll("[^A-Za-z0-9_]", "_");
@@ -255,7 +261,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
         text.append(indent).append("# ").append(Clean.line(line, 900)).append('\n');
     }
 
-    /** Text that every YAML parser takes for text. */
+    /** Quotes a value if needed so that every YAML parser reads it as a string. */
     private static String scalar(String value) {
         return PLAIN.matcher(value).matches() && !NO_TEXT.contains(value.toLowerCase(Locale.ROOT))
                 ? value

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What became of a member's host keys. A key is verified when two ways lead to it: somebody who is trusted knows it (the
- * cluster, over the connection that was logged in to; the member's own files, over the same one; the user's own
- * {@code known_hosts}), and the machine has proved that it holds it. A key that it only presented is not verified: whoever
- * stands in between presents keys as well.
+ * The result of verifying a member's host keys. A key is verified if the machine has demonstrated possession of it and
+ * a trusted source has the same key: the cluster or the member's own files, both read over the authenticated
+ * connection, or the user's {@code known_hosts}. Presenting a key is not enough, since a man-in-the-middle presents
+ * keys too.
  *
- * @param state what came out
- * @param keys the verified ones; where the member did not answer, those that the cluster knows, unchecked
- * @param remarks what a person should know, clean sentences
- * @param familiar whether the user's own {@code known_hosts} has all of the keys already
+ * @param state the result
+ * @param keys the verified keys; for an unreachable member, the unverified keys stored in the cluster
+ * @param remarks sanitized notes for the user
+ * @param familiar whether the user's {@code known_hosts} already has all of the keys
  */
 public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, boolean familiar) {
 
@@ -26,19 +26,19 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
         remarks = List.copyOf(remarks);
     }
 
-    /** What came out. */
+    /** The result of the verification. */
     public enum State {
-        /** At least one key is verified, and none is wrong. */
+        /** At least one key is verified, and none conflicts. */
         VERIFIED,
-        /** It presents another key than is known. None of its keys is written anywhere. */
+        /** The member presented a key that differs from the known one. None of its keys is saved. */
         MISMATCH,
-        /** It answered, but nothing that it presents can be compared. */
+        /** The member responded, but there is no trusted key to compare with. */
         UNVERIFIED,
-        /** It did not answer. */
+        /** The member did not respond. */
         UNANSWERED
     }
 
-    /** The types of keys to ask a member for: those that can be compared, or all when there are none. */
+    /** Returns the key types to request from a member: those with a trusted copy, or all if there is none. */
     public static List<String> types(Roster.Entry entry) {
         Set<String> types = new LinkedHashSet<>();
         entry.known().forEach(key -> types.add(key.type()));
@@ -46,19 +46,19 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
         return types.isEmpty() ? HostKey.TYPES.subList(0, 3) : List.copyOf(types);
     }
 
-    /** A member that did not answer. */
+    /** Returns the result for a member that did not respond. */
     public static KeyCheck unanswered(Roster.Entry entry, String why) {
         return new KeyCheck(State.UNANSWERED, entry.known(), List.of(Clean.line(why, 400)), false);
     }
 
-    /** The same with one more remark, the first. */
+    /** Returns a copy with a remark prepended. */
     public KeyCheck with(String remark) {
         List<String> more = new ArrayList<>(remarks);
         more.add(0, remark);
         return new KeyCheck(state, keys, more, familiar);
     }
 
-    /** Compares what a member presented with what is known. */
+    /** Compares the keys that a member presented with the trusted ones. */
     public static KeyCheck of(Roster.Entry entry, Presented presented) {
         List<HostKey> verified = new ArrayList<>();
         List<String> wrong = new ArrayList<>();
@@ -74,25 +74,25 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
                         wrong.add(changed(entry, key, known));
                     } else if (!own.isEmpty() && !own.contains(key)) {
                         wrong.add(
-                                "presents %s, but its own file in /etc/ssh has %s: sshd was not restarted, or another machine answers at this address"
+                                "presented %s, but its key file in /etc/ssh contains %s: sshd was not restarted, or another machine is using this address"
                                         .formatted(key, own.get(0).fingerprint()));
                     } else if (!known.isEmpty() || !own.isEmpty()) {
                         verified.add(key);
                     } else if (standing instanceof Presented.Known) {
                         verified.add(key);
-                        remarks.add("%s is verified by your own known_hosts only: %s"
+                        remarks.add("the %s key was verified only against your own known_hosts: %s"
                                 .formatted(key.type(), entry.source()));
                     } else {
-                        remarks.add("presents %s, which nobody vouches for".formatted(key));
+                        remarks.add("presented %s, but there is no trusted key to compare it with".formatted(key));
                     }
                 }
                 case Presented.Absent(var offered) -> {
                     if (!entry.known().isEmpty() || !entry.own().isEmpty()) {
-                        remarks.add("presents no %s key to compare; it has %s".formatted(type, offered));
+                        remarks.add("presented no %s key to compare; it offers %s".formatted(type, offered));
                     }
                 }
                 case Presented.Unknown(var why) ->
-                    remarks.add("%s could not be asked for: %s".formatted(type, Clean.line(why, 300)));
+                    remarks.add("failed to retrieve the %s key: %s".formatted(type, Clean.line(why, 300)));
             }
         });
         if (!wrong.isEmpty()) {
@@ -100,7 +100,8 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
         }
         if (verified.isEmpty()) {
             if (entry.known().isEmpty()) {
-                remarks.add(0, "the cluster's key for it is not known (%s)".formatted(entry.source()));
+                remarks.add(
+                        0, "the node's host key could not be obtained from the cluster (%s)".formatted(entry.source()));
             }
             return new KeyCheck(State.UNVERIFIED, List.of(), remarks, false);
         }
@@ -111,7 +112,7 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
     }
 
     private static String changed(Roster.Entry entry, HostKey key, List<HostKey> known) {
-        return "presents %s, but the cluster knows %s (%s): if nobody sits in between, it was reinstalled or has new keys; compare on its console with: ssh-keygen -lf /etc/ssh/ssh_host_rsa_key.pub; when they agree, run there: pvecm updatecerts"
+        return "presented %s, but the cluster expects %s (%s): this could be a man-in-the-middle attack, a reinstallation or regenerated keys; check on the node's console with 'ssh-keygen -lf /etc/ssh/ssh_host_rsa_key.pub' and, if the fingerprint matches the presented key, run on the node: pvecm updatecerts"
                 .formatted(key, known.get(0).fingerprint(), entry.source());
     }
 

@@ -17,19 +17,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The members of a cluster, as one of them tells. Every name and address in it may stand in a file; what the node said
- * and may not is told in the doubts.
+ * A cluster's members, as reported by one of them. All names and addresses are safe to write to a file; rejected values
+ * are reported in the warnings.
  *
- * @param self the name of the member that told
- * @param cluster the cluster's name as it was said, not fit for a file; empty on a standalone node
+ * @param self the name of the reporting member
+ * @param cluster the cluster's name as reported, not safe to write to a file; empty on a standalone node
  * @param authority the SHA-256 of the cluster's CA certificate
  * @param entries the members, in the cluster's order
- * @param doubts what could not be read or believed, clean sentences
+ * @param doubts sanitized warnings about data that could not be read or trusted
  */
 public record Roster(
         String self, Optional<String> cluster, Optional<String> authority, List<Entry> entries, List<String> doubts) {
 
-    /** corosync takes no more (PROCESSOR_COUNT_MAX in its totem.h). */
+    /** The corosync limit (PROCESSOR_COUNT_MAX in its totem.h). */
     public static final int MEMBER_LIMIT = CorosyncConf.MEMBER_LIMIT;
 
     public Roster {
@@ -41,11 +41,11 @@ public record Roster(
      * One member.
      *
      * @param name its Proxmox VE node name
-     * @param address the node's own IP address ({@code .members}), else one of corosync's; empty when nobody tells
-     * @param rings corosync's addresses, {@code ring0_addr} first; empty texts where one may not stand in a file
-     * @param known the host keys that the cluster knows it by
-     * @param source where those stand, or why there are none; a clean text
-     * @param own the keys in its own files, over the connection that was logged in to; empty for other members
+     * @param address the node's IP address ({@code .members}), otherwise a corosync address; empty if unknown
+     * @param rings its corosync addresses, {@code ring0_addr} first; an invalid one is an empty string
+     * @param known its host keys as stored in the cluster
+     * @param source the file with those keys, or why there are none; sanitized
+     * @param own the keys in its own files, read over the authenticated connection; empty for other members
      */
     public record Entry(
             String name,
@@ -61,19 +61,20 @@ public record Roster(
         }
     }
 
-    /** Puts together what one member said; unknown when it makes no sense as a whole. */
+    /** Builds the roster from one member's data; unknown if that data is implausible. */
     public static Reading<Roster> of(
             Membership membership, Reading<ClusterKeys> keys, Reading<Certificates.Certificate> authority) {
         String self = membership.nodeName();
         if (!Names.isNodeName(self)) {
-            return Reading.unknown("its node name is '%s', which cannot be one", Clean.line(self, 80));
+            return Reading.unknown("'%s' is not a valid node name", Clean.line(self, 80));
         }
         List<String> doubts = new ArrayList<>();
         Map<String, Membership.MemberNode> seen = new LinkedHashMap<>();
         switch (membership.members()) {
             case Reading.Known<Membership.Members>(var members) -> seen.putAll(members.nodes());
             case Reading.Unknown<Membership.Members>(var why) ->
-                doubts.add("/etc/pve/.members could not be read, so addresses are corosync's: " + Clean.line(why, 200));
+                doubts.add("using the corosync addresses because /etc/pve/.members could not be read: "
+                        + Clean.line(why, 200));
         }
         Map<String, List<String>> rings = new LinkedHashMap<>();
         membership
@@ -84,25 +85,25 @@ public record Roster(
         List<String> names = new ArrayList<>(membership.memberNames());
         if (names.size() > MEMBER_LIMIT) {
             return Reading.unknown(
-                    "it lists %d members, and corosync takes %d at most: that is not believed",
-                    names.size(), MEMBER_LIMIT);
+                    "the node lists %d members, but corosync supports at most %d", names.size(), MEMBER_LIMIT);
         }
         List<String> odd =
                 names.stream().filter(name -> !Names.isNodeName(name)).toList();
         if (!odd.isEmpty()) {
-            doubts.add("left out, since it cannot be a node's name: " + Clean.line(String.join(", ", odd), 200));
+            doubts.add("skipped members with an invalid node name: " + Clean.line(String.join(", ", odd), 200));
             names.removeAll(odd);
         }
         if (membership.clustered() && !names.contains(self)) {
-            doubts.add("%s is not in its own list of members".formatted(self));
+            doubts.add("%s is missing from its own member list".formatted(self));
         }
         if (!names.contains(self)) {
             names.add(0, self);
         }
         if (!seen.isEmpty() && !rings.isEmpty() && !seen.keySet().equals(rings.keySet())) {
-            doubts.add("/etc/pve/.members and corosync.conf name different members: a change is under way, or failed");
+            doubts.add(
+                    "/etc/pve/.members and corosync.conf list different members: a membership change is in progress or has failed");
         }
-        // Read once for all members: it may be long.
+        // Parse once for all members: the file may be large.
         Reading<KnownKeys> merged = keys.then(ClusterKeys::merged).then(text -> Reading.known(KnownKeys.of(text)));
         List<Entry> entries = names.stream()
                 .map(name -> entry(
@@ -148,14 +149,14 @@ public record Roster(
                 yield switch (lines) {
                     case Reading.Known<KnownKeys>(var readable) -> {
                         List<HostKey> found = readable.keysOf(name);
-                        // More than a machine can have is somebody's attempt.
+                        // More keys than a machine can have indicate malicious input.
                         List<HostKey> some = found.subList(0, Math.min(20, found.size()));
                         yield new Entry(
                                 name,
                                 address,
                                 rings,
                                 some,
-                                some.isEmpty() ? "no key of it stands in " + file : file,
+                                some.isEmpty() ? "no key for this node in " + file : file,
                                 own);
                     }
                     case Reading.Unknown<KnownKeys>(var why) ->

@@ -1,4 +1,4 @@
-/** What clusters say of their members, against what the members present and what the inventory says; no I/O. */
+/** Compares the member lists of clusters with the members' host keys and with the inventory. No I/O. */
 @NullMarked
 package holdfast.discovery;
 

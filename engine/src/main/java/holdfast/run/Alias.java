@@ -1,6 +1,5 @@
 package holdfast.run;
 
-import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -9,36 +8,36 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A name of the inventory that leads to a machine which has another name there, too.
+ * An inventory name for a machine that is also listed under another name.
  *
- * @param name in the inventory
- * @param of the name that stands for the machine wherever it must not be taken for two
- * @param proof by what they are known to be one machine
+ * @param name the alias in the inventory
+ * @param of the primary name, used wherever the machine must be counted once
+ * @param proof the identifiers that show both to be the same machine
  */
 public record Alias(String name, String of, String proof) {
 
-    /** What it is, as the beginning of a sentence. */
+    /** Describes the alias, as the start of a sentence. */
     public String words() {
-        return "%s is %s: the same machine by %s".formatted(name, of, proof);
+        return "%s is the same machine as %s (identical %s)".formatted(name, of, proof);
     }
 
-    /** All of them in one sentence; empty where there are none. */
+    /** Describes all aliases in one sentence; empty if there are none. */
     public static Optional<String> words(List<Alias> aliases) {
         Map<String, List<String>> byProof = new LinkedHashMap<>();
         aliases.forEach(alias -> byProof.computeIfAbsent(alias.proof(), proof -> new ArrayList<>())
-                .add("%s is %s".formatted(alias.name(), alias.of())));
+                .add("%s is the same machine as %s".formatted(alias.name(), alias.of())));
         List<String> sentences = new ArrayList<>();
-        byProof.forEach((proof, names) -> sentences.add("%s: the same %s by %s"
-                .formatted(String.join(", ", names), Plural.of(names.size(), "machine", "machines"), proof)));
+        byProof.forEach(
+                (proof, names) -> sentences.add("%s (identical %s)".formatted(String.join(", ", names), proof)));
         return sentences.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", sentences));
     }
 
-    /** The names that stand for machines have none; of the others it is known whose they are. */
+    /** Returns the aliases among these machines. Each machine's primary name is not an alias. */
     public static List<Alias> among(List<Machine> machines) {
         List<List<Machine>> all = new ArrayList<>();
         Map<String, List<List<Machine>>> byId = new HashMap<>();
         for (Machine machine : machines) {
-            // Only machines of one id can be one; where it is not known, nothing is.
+            // Only machines with the same machine-id can be identical; without an ID, no match is possible.
             if (machine.marks().id().isEmpty()) {
                 continue;
             }
@@ -57,7 +56,7 @@ public record Alias(String name, String of, String proof) {
         }
         List<Alias> aliases = new ArrayList<>();
         for (List<Machine> same : all) {
-            // Without a connection no new login can be proved, so a name that is reached by one goes before.
+            // Prefer a name that is reached over SSH, since a new login cannot be verified without a connection.
             Machine first = same.stream()
                     .filter(machine -> !machine.local())
                     .findFirst()

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tells when all members of a cluster have answered, as far as they say themselves who belongs to it. Whether that was all is known
- * at the end alone: a second name of a member may still come, or one that was removed and does not know it.
+ * Detects when all members of a cluster have responded, based on their own member lists. This is provisional until the
+ * scan ends: an alias of a member may still arrive, or a removed node that still considers itself a member.
  */
 final class Arrivals {
 
@@ -24,7 +24,7 @@ final class Arrivals {
         inventory.forEach(assignment -> places.put(assignment, places.size()));
     }
 
-    /** Those for whom this node was the last one missing, itself among them, in the inventory's order. */
+    /** Returns the nodes whose group this node completes, including itself, in inventory order. */
     synchronized List<Visited> completedBy(Visited node) {
         if (node.clustered().isEmpty()) {
             return List.of(node);

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Puts the checks to what was read: those of a node to each node, and those of a cluster to each datacenter. */
+/** Evaluates checks against probe results: node checks for each node, and cluster checks for each datacenter. */
 final class Assessor {
 
     private final List<Check<?>> checks;
@@ -38,15 +38,15 @@ final class Assessor {
     }
 
     /**
-     * What came of a datacenter.
+     * The results for a datacenter.
      *
-     * @param findings of the checks of a cluster, in their order
-     * @param count its votes, where it is a cluster
-     * @param use who used its API, where it was asked for its logs
+     * @param findings the findings of the cluster checks, in check order
+     * @param count the vote count, if it is a cluster
+     * @param use the API usage, if the logs were collected
      */
     record Together(List<Finding> findings, Optional<ClusterResult.Count> count, Optional<ApiUse> use) {}
 
-    /** What the checks of a node say, in their order. */
+    /** Evaluates the node checks, in order. */
     List<Finding> alone(Visited node) {
         Reading<Source> source = node.source(Memory.NONE);
         List<Finding> found = new ArrayList<>();
@@ -58,7 +58,7 @@ final class Assessor {
         return List.copyOf(found);
     }
 
-    /** One at a time: a large cluster takes much memory. */
+    /** Evaluates the cluster checks. Synchronized because a large cluster uses a lot of memory. */
     synchronized Together together(Datacenter datacenter, Memory memory) {
         List<Visited> members = Visited.machines(datacenter.nodes());
         List<Judge.Read> read = members.stream()
@@ -86,10 +86,10 @@ final class Assessor {
                 datacenter.key().flatMap(key -> apiUse(read)));
     }
 
-    /** The findings of a node without a cluster, which has those of both kinds, in the checks' order. */
-    List<Finding> merged(List<Finding> alone, Together together) {
-        Iterator<Finding> ofNode = alone.iterator();
-        Iterator<Finding> ofCluster = together.findings().iterator();
+    /** Merges a standalone node's findings from both kinds of checks, in check order. */
+    List<Finding> merged(List<Finding> nodeFindings, Together datacenter) {
+        Iterator<Finding> ofNode = nodeFindings.iterator();
+        Iterator<Finding> ofCluster = datacenter.findings().iterator();
         List<Finding> all = new ArrayList<>();
         checks.forEach(check -> all.add(check instanceof Check.OfNode<?> ? ofNode.next() : ofCluster.next()));
         return all;
@@ -128,8 +128,8 @@ final class Assessor {
 
     private static Verdict standalone(Visited node, Membership membership) {
         return membership.members() instanceof Reading.Unknown<Membership.Members>(var why) && isProxmox(node)
-                ? Verdict.notApplicable("standalone: there is no corosync.conf (%s)", why)
-                : Verdict.notApplicable("standalone: not a member of a cluster");
+                ? Verdict.notApplicable("standalone node: no corosync.conf (%s)", why)
+                : Verdict.notApplicable("standalone node: not a cluster member");
     }
 
     private static boolean isProxmox(Visited node) {
@@ -140,7 +140,7 @@ final class Assessor {
         return check.info().proxmoxOnly()
                         && node.facts instanceof Reading.Known<NodeFacts>(var facts)
                         && !facts.isProxmox()
-                ? Optional.of(Verdict.notApplicable("not a Proxmox VE node: the package pve-manager is not installed"))
+                ? Optional.of(Verdict.notApplicable("not a Proxmox VE node: the pve-manager package is not installed"))
                 : Optional.empty();
     }
 
@@ -156,7 +156,7 @@ final class Assessor {
                         best.quorate(), best.total(), best.expected(), best.needed(), best.margin()));
     }
 
-    /** Who used the API by these members' logs; nothing where none of them was asked for its log. */
+    /** Returns the API usage from these members' logs; empty if no log was collected. */
     private Optional<ApiUse> apiUse(List<Judge.Read> members) {
         List<AccessLog> logs = new ArrayList<>();
         Set<String> accounts = new HashSet<>();

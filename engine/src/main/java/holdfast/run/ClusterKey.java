@@ -7,9 +7,9 @@ import holdfast.proxmox.Membership;
 import java.util.Optional;
 
 /**
- * Which cluster a node says that it belongs to, before all have answered.
+ * The cluster that a node reports it belongs to, before all nodes have responded.
  *
- * @param authority the fingerprint of its CA's certificate
+ * @param authority the fingerprint of its CA certificate
  */
 public record ClusterKey(Optional<String> authority, Optional<String> name) {
 

@@ -4,19 +4,19 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * How many members of one cluster may ask a server that they share at the same time: a few at first, one more for each that was
- * answered quickly, one fewer for each that was not. Where it answers none of a few, their number is not the reason, and the rest
- * wait for it together.
+ * Limits how many members of a cluster query a shared server concurrently. The limit starts low, rises by one for each
+ * fast response and falls by one for each slow one. If the server times out even at the minimum, load is not the cause,
+ * and the remaining members all query it at once.
  */
 final class ClusterLimit {
 
-    /** Never fewer. */
+    /** The minimum limit. */
     static final int FEW = 5;
 
-    /** Twice as many may follow, and are still answered long before they give up. */
+    /** At this response time, twice as many queries would still finish well before the timeout. */
     static final Duration QUICK = Duration.ofSeconds(5);
 
-    /** After so long a member gives up (stored-backups.pl). */
+    /** The timeout of a member's query (stored-backups.pl). */
     static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final LongSupplier clock;
@@ -24,12 +24,16 @@ final class ClusterLimit {
     private int asking;
     private int timeoutsInARow;
 
-    /** @param clock in nanoseconds */
+    /**
+     * Creates a limit.
+     *
+     * @param clock in nanoseconds
+     */
     ClusterLimit(LongSupplier clock) {
         this.clock = clock;
     }
 
-    /** One member's right to ask. */
+    /** A permit for one member's query. */
     final class Permit implements AutoCloseable {
         private final long begun = clock.getAsLong();
         private final boolean isAmongFew = limit == FEW;
@@ -41,7 +45,7 @@ final class ClusterLimit {
             synchronized (ClusterLimit.this) {
                 asking--;
                 long nanos = clock.getAsLong() - begun;
-                // Among more than a few it may have been their number.
+                // Above the minimum limit, load may have caused the timeout.
                 timeoutsInARow = nanos >= TIMEOUT.toNanos() && isAmongFew ? timeoutsInARow + 1 : 0;
                 limit = nanos < QUICK.toNanos() ? limit + 1 : Math.max(FEW, limit - 1);
                 ClusterLimit.this.notifyAll();

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Which nodes belong to one cluster. */
+/** Groups nodes by cluster. */
 public final class Clusters {
 
     private Clusters() {}
@@ -19,19 +19,19 @@ public final class Clusters {
     /**
      * The members of one cluster.
      *
-     * @param name as corosync has it
-     * @param id the fingerprint of its CA; empty when no member could read that
+     * @param name the corosync cluster name
+     * @param id the fingerprint of its CA; empty if no member could read it
      * @param members in the given order
      */
     public record Group<T>(String name, Optional<String> id, List<T> members) {}
 
     /**
-     * Groups by the CA's fingerprint, since two clusters may bear the same name; where two have the same CA, since one
-     * began as a part of the other, by their names and addresses. A member that cannot read its CA
-     * joins the only group of its cluster's name, or among several of them the one whose members have the same
-     * addresses in their corosync.conf, or stands in a group of its own name.
+     * Groups by CA fingerprint, since two clusters may have the same name. Clusters that share a CA, because one was
+     * split from the other, are distinguished by name and addresses. A member that cannot read its CA joins the only
+     * group with its cluster name or, if there are several, the one with the same addresses in corosync.conf; otherwise
+     * it goes into a separate group for that name.
      *
-     * @param clustered nodes that are members of a cluster
+     * @param clustered nodes that are cluster members
      */
     public static <T> List<Group<T>> group(
             List<T> clustered, Function<T, Membership> membershipOf, Function<T, Optional<String>> authorityOf) {
@@ -84,8 +84,8 @@ public final class Clusters {
     }
 
     /**
-     * Whether two members under one CA are of one cluster. A node that was separated from its cluster and made one of
-     * its own has kept the CA: then the name is another, and the lists of members have nothing in common.
+     * Whether two members with the same CA belong to the same cluster. A node that was split off to form a new cluster
+     * retains the CA, but the name differs and the member lists do not overlap.
      */
     private static boolean together(Membership one, Membership other) {
         return name(one).equals(name(other))

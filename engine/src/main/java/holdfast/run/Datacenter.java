@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The visited nodes that share one {@code /etc/pve}, and are judged as one thing: the members of a cluster, or a node that is known to
- * be in none, or of which that is not known.
+ * The scanned nodes that share one {@code /etc/pve} and are evaluated as a unit: the members of a cluster, or a single
+ * node that is standalone or whose membership is unknown.
  *
- * @param nodes in the inventory's order
- * @param key what it is remembered by: its CA and its name, since a copy of a node has the CA of the original
+ * @param nodes in inventory order
+ * @param key its key in the history: CA and name, since a cloned node has the CA of the original
  */
 record Datacenter(List<Visited> nodes, Optional<Clusters.Group<Visited>> cluster, Optional<String> key) {
 
-    /** Those that these nodes make: the clusters in the order of their first members, then the others. */
+    /** Groups nodes into datacenters: clusters in the order of their first members, then the other nodes. */
     static List<Datacenter> among(List<Visited> visited) {
         List<Datacenter> all = new ArrayList<>();
         for (Clusters.Group<Visited> group : Clusters.group(
@@ -40,7 +40,9 @@ record Datacenter(List<Visited> nodes, Optional<Clusters.Group<Visited>> cluster
         return all.size() == 1 ? all : withoutSharedKeys(all, new HashSet<>(Visited.machines(visited)));
     }
 
-    /** Copies of a node that kept its name and CA: nobody could tell later whose uses were remembered. */
+    /**
+     * Removes the keys of clones with the same name and CA, whose stored API usage could not be distinguished later.
+     */
     private static List<Datacenter> withoutSharedKeys(List<Datacenter> all, Set<Visited> machines) {
         Set<String> taken = new HashSet<>();
         Set<String> shared = new HashSet<>();

@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Has the members of a large cluster ask a server that they share in turns. The nodes tell whether that is needed, and which cluster
- * they are in: it takes no history and no groups, and a second script of those alone who have to wait.
+ * Throttles the queries that the members of a large cluster send to a shared server. The nodes themselves report
+ * whether this is needed and which cluster they are in, so it requires no history or inventory groups. Only deferred
+ * nodes run a second script.
  */
 final class DeferredProbes {
 
@@ -26,7 +27,7 @@ final class DeferredProbes {
         Readings collect(List<ProbeCommand> commands) throws NodeException;
     }
 
-    /** The answers to all commands, those that had to wait among them. */
+    /** Returns the outputs of all commands, including deferred ones. */
     Readings collect(Node node, List<ProbeCommand> commands) throws NodeException {
         Readings first = node.collect(commands.stream()
                 .map(command ->

@@ -26,8 +26,8 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * Finds a whole cluster through one of its members: one login there and one round trip, then a key exchange with every
- * member, side by side and without logging in.
+ * Discovers a cluster through one of its members: one login and one round trip to that member, then parallel key
+ * exchanges with all members, without logging in.
  */
 public final class Discovery {
 
@@ -37,9 +37,11 @@ public final class Discovery {
     private final Progress progress;
 
     /**
-     * @param scanner asks the members for their keys
-     * @param forks how many members are asked at the same time, at least 1
-     * @param progress told each member's phases
+     * Creates a discovery.
+     *
+     * @param scanner collects the members' host keys
+     * @param forks the number of members scanned concurrently, at least 1
+     * @param progress receives each member's phases
      */
     public Discovery(Sessions sessions, HostKeyScanner scanner, int forks, Progress progress) {
         this.sessions = sessions;
@@ -48,14 +50,14 @@ public final class Discovery {
         this.progress = progress;
     }
 
-    /** What the first member said, and how it was reached. */
+    /** The first member's response, and how it was reached. */
     private record Told(Roster roster, String address, String user) {}
 
     /**
-     * Reads the cluster from its member {@code first} and compares every member's host keys.
+     * Reads the cluster from its member {@code first} and verifies every member's host keys.
      *
-     * @throws NodeException when the first member cannot be reached or read; nothing is known then
-     * @throws InterruptedException when the thread is interrupted; what is under way is given up
+     * @throws NodeException if the first member cannot be reached or read, in which case there is no result
+     * @throws InterruptedException if the thread is interrupted; running scans are canceled
      */
     public Discovered run(Target first) throws NodeException, InterruptedException {
         Told told = ask(first);
@@ -81,7 +83,7 @@ public final class Discovery {
             if (NodeFacts.PROBE.read(source) instanceof Reading.Known<NodeFacts>(var facts) && !facts.isProxmox()) {
                 throw new NodeException(
                         Phase.PROBE,
-                        "%s is not a Proxmox VE node: the package pve-manager is not installed",
+                        "%s is not a Proxmox VE node: the pve-manager package is not installed",
                         first.name());
             }
             Reading<Roster> roster = Membership.PROBE
@@ -96,7 +98,10 @@ public final class Discovery {
                     new Told(known, session.address(), session.login().user());
                 case Reading.Unknown<Roster>(var why) ->
                     throw new NodeException(
-                            Phase.PROBE, "%s does not tell its cluster: %s", first.name(), Clean.line(why, 400));
+                            Phase.PROBE,
+                            "cannot read the cluster membership of %s: %s",
+                            first.name(),
+                            Clean.line(why, 400));
             };
         }
     }
@@ -108,7 +113,8 @@ public final class Discovery {
                             entry,
                             entry.name(),
                             Optional.empty(),
-                            KeyCheck.unanswered(entry, "no member knows its address: it was never seen"))
+                            KeyCheck.unanswered(
+                                    entry, "the node's address is unknown: the cluster has never seen it online"))
                     : compared(entry, self, first, user, port);
         } finally {
             progress.reached(entry.name(), Phase.DONE);
@@ -116,7 +122,7 @@ public final class Discovery {
     }
 
     private Discovered.Member compared(Roster.Entry entry, boolean self, Target first, String user, OptionalInt port) {
-        // The first member is known to answer where it was asked, which need not be where the others reach it.
+        // The first member is reachable at the given address, which may differ from the one that the other members use.
         String host = entry.address().orElse(first.host());
         Target target = target(entry.name(), host, first, user);
         Optional<HostKeyScanner.Endpoint> endpoint = Optional.empty();
@@ -128,17 +134,17 @@ public final class Discovery {
                 return asGiven(entry, first, user, port, e);
             }
             String hint = endpoint.isPresent() && !endpoint.get().jumps() && jumps(first)
-                    ? "; %s is reached through a jump host: give your ssh configuration one for %s, too"
+                    ? "; %s is reached through a jump host: configure one for %s in your SSH configuration too"
                             .formatted(first.host(), host)
                     : "";
             return new Discovered.Member(entry, host, endpoint, KeyCheck.unanswered(entry, e.why() + hint));
         } catch (RuntimeException e) {
-            // A bug of ours or of a library that this node has met: it must not cost the others their result.
+            // A bug in holdfast or a library must not affect the results of other nodes.
             return new Discovered.Member(
                     entry,
                     host,
                     endpoint,
-                    KeyCheck.unanswered(entry, "this is a bug of holdfast, please report it: " + e));
+                    KeyCheck.unanswered(entry, "internal error in holdfast, please report it: " + e));
         }
     }
 
@@ -153,8 +159,9 @@ public final class Discovery {
                     first.host(),
                     endpoint,
                     KeyCheck.of(entry, present(entry, target, port))
-                            .with("reached as it was given; from here its own address does not answer: "
-                                    + Clean.line(problem.why(), 300)));
+                            .with(
+                                    "using the address you specified, because the node's cluster address is unreachable from this machine: "
+                                            + Clean.line(problem.why(), 300)));
         } catch (NodeException e) {
             return new Discovered.Member(entry, first.host(), endpoint, KeyCheck.unanswered(entry, e.why()));
         }

@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** Makes findings of verdicts: cleaned, waived, and with where their answers came from. Nodes that say the same share one. */
+/**
+ * Converts verdicts to findings: sanitizes them, applies waivers and notes the age and coverage of their data. Nodes
+ * with identical results share one instance.
+ */
 final class Findings {
 
     private static final DateTimeFormatter AS_OF = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
@@ -37,10 +40,14 @@ final class Findings {
     private final Interner interner;
     private final Map<Said, Finding> plain = new ConcurrentHashMap<>();
 
-    /** All that a finding is made of, where it is no failure. */
+    /** Everything that determines a finding other than a failure. */
     private record Said(Check<?> check, Verdict verdict, String suffix) {}
 
-    /** @param isForFix whether they keep their remedies */
+    /**
+     * Creates a converter.
+     *
+     * @param isForFix whether findings retain their remedies
+     */
     Findings(Templates templates, Clock time, boolean isForFix, Interner interner) {
         this.templates = templates;
         this.time = time;
@@ -49,8 +56,10 @@ final class Findings {
     }
 
     /**
-     * @param meant whether a waiver names what was judged
-     * @param judged whose answers the verdict rests on
+     * Creates a finding.
+     *
+     * @param meant whether a waiver applies to the evaluated node or cluster
+     * @param judged the nodes whose output the verdict is based on
      */
     Finding of(Check<?> check, Verdict verdict, Predicate<Waiver> meant, Policy policy, List<Visited> judged) {
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
@@ -135,7 +144,7 @@ final class Findings {
             return known;
         }
         Finding made = withoutAdvice(said, status, message(said), Optional.empty());
-        // What names a node is said once, and would only fill this.
+        // Messages that name a node occur only once and would fill up the cache.
         if (plain.size() >= REMEMBERED) {
             plain.clear();
         }
@@ -162,7 +171,7 @@ final class Findings {
         return read < members ? " (checked on %d of %d members)".formatted(read, members) : "";
     }
 
-    /** From when the oldest answer is that the verdict rests on, where it was not asked for at this visit. */
+    /** Returns the suffix with the time of the oldest cached output that the verdict is based on, if any. */
     private static String asOf(Check<?> check, List<Visited> judged) {
         Instant oldest = Instant.MAX;
         for (Visited node : judged) {
@@ -174,7 +183,7 @@ final class Findings {
         return oldest.equals(Instant.MAX) ? "" : " (as of " + AS_OF.format(oldest.atOffset(ZoneOffset.UTC)) + " UTC)";
     }
 
-    /** The one that holds today, UTC; else the one that expired last. */
+    /** Returns the waiver that is valid today (UTC), otherwise the one that expired last. */
     private Optional<Waiver> waiver(String check, Predicate<Waiver> meant, Policy policy) {
         LocalDate today = today();
         List<Waiver> about = policy.waivers().stream()

@@ -3,12 +3,16 @@ package holdfast.run;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** One instance for all values that are equal: much of what a scan holds of a node, it holds of many. */
+/** Deduplicates equal values, since much of the data in a scan is identical across nodes. */
 final class Interner {
 
     private final Map<Object, Object> known = new ConcurrentHashMap<>();
 
-    /** @param value immutable, and equal to values of its own type alone */
+    /**
+     * Returns the canonical instance.
+     *
+     * @param value immutable, and equal only to values of its own type
+     */
     @SuppressWarnings("unchecked")
     <T> T intern(T value) {
         Object first = known.putIfAbsent(value, value);

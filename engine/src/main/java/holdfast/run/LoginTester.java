@@ -31,9 +31,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Tries the logins that checks ask for on one node. A result is cached for the day (UTC) while the outputs that it was planned from
- * are unchanged. Refused logins can get the controller banned, so a scan causes at most one per node, and none if there were others
- * recently.
+ * Tests the logins that checks request on one node. A result is cached for the day (UTC) while the outputs that it was
+ * planned from are unchanged. Refused logins can get the controller banned, so a scan causes at most one per node, and
+ * none if there were others recently.
  */
 final class LoginTester {
 
@@ -50,10 +50,14 @@ final class LoginTester {
     private final Map<String, KeptAnswer> earlier;
     private final Map<String, KeptAnswer> kept = new HashMap<>();
 
-    /** Whether a login may be tried; empty until the node has been asked. */
+    /** Whether a login may be tried; empty until the node has been queried. */
     private Optional<Boolean> isSafe = Optional.empty();
 
-    /** @param node the open root session */
+    /**
+     * Creates a tester.
+     *
+     * @param node the open root session
+     */
     LoginTester(Connector connector, Target target, DeferredProbes.Node node, Map<String, KeptAnswer> earlier) {
         this.connector = connector;
         this.target = target;
@@ -61,7 +65,7 @@ final class LoginTester {
         this.earlier = earlier;
     }
 
-    /** The readings with the results of the logins that this machine has a key for. */
+    /** Adds the results of the logins for which this machine has a key to the readings. */
     Readings test(List<Probe.Logins<?>> probes, Readings readings) {
         Map<String, Reading<Output>> results = new HashMap<>();
         for (Probe.Logins<?> probe : probes) {
@@ -130,14 +134,14 @@ final class LoginTester {
         if (!isSafe.get()) {
             return new Result(
                     Outcome.INCOMPLETE,
-                    "postponed, because another refused login could get this machine banned; scan again in 10 minutes");
+                    "login test postponed because another failed login could get this machine banned; scan again in 10 minutes");
         }
         isSafe = Optional.of(false);
         Optional<Connection> opened = login.open();
         if (opened.isEmpty()) {
             return new Result(
                     Outcome.FAILED,
-                    "sshd refused a login with a listed key; 'journalctl -u ssh' shows why, and 'scan --deep' tries again");
+                    "sshd rejected a login with an authorized key; see 'journalctl -u ssh' for the reason, and retest with 'scan --deep'");
         }
         isSafe = Optional.of(true);
         try (Connection connection = opened.get()) {
@@ -157,15 +161,15 @@ final class LoginTester {
         int marker = output.lastIndexOf(MARKER + "\n");
         if (marker < 0) {
             return new Result(
-                    Outcome.FAILED, "a login did not start a shell: " + complaint(errors + output, execution));
+                    Outcome.FAILED, "the test login did not start a shell: " + complaint(errors + output, execution));
         }
         if (output.substring(marker).lines().anyMatch("0"::equals)) {
             return new Result(Outcome.ROOT, "");
         }
-        // An interactive login has the terminal that "requiretty" asks for.
+        // An interactive login has the terminal that "requiretty" requires.
         return !test.withSudo() || errors.contains("must have a tty")
                 ? new Result(Outcome.SHELL, "")
-                : new Result(Outcome.FAILED, "sudo failed after a login: " + complaint(errors, execution));
+                : new Result(Outcome.FAILED, "sudo failed after the test login: " + complaint(errors, execution));
     }
 
     private static String complaint(String text, Execution execution) {

@@ -13,19 +13,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What a name of the inventory leads to, as far as it tells one machine from another.
+ * The identity of the machine behind an inventory name.
  *
- * @param name in the inventory
+ * @param name the name in the inventory
  * @param local whether it is this machine, reached without a connection
- * @param shown the host key that it has proved to hold
- * @param marks what it says of itself
+ * @param shown its verified host key
+ * @param marks the identifiers that it reports
  */
 public record Machine(String name, boolean local, Optional<HostKey> shown, Marks marks) {
 
     /**
-     * @param keys the host keys in its files: a server shows one of them, and another one to who knows that
+     * The identifiers that a machine reports.
+     *
+     * @param keys the host keys in its files; which one the server presents depends on the client's known keys
      * @param id {@code /etc/machine-id}; a container may have none
-     * @param boot the kernel's id of this boot, which all containers on it share
+     * @param boot the kernel's boot ID, shared by all containers on that kernel
      * @param hostname {@code uname -n}
      */
     public record Marks(Set<HostKey> keys, Optional<String> id, Optional<String> boot, Optional<String> hostname) {
@@ -69,7 +71,7 @@ public record Machine(String name, boolean local, Optional<HostKey> shown, Marks
                 .filter(right);
     }
 
-    /** Empty where nothing was read. */
+    /** Returns the identity; empty if it could not be read. */
     public static Optional<Machine> of(Target target, Reading<NodeAnswers> answers) {
         return answers instanceof Reading.Known<NodeAnswers>(var known)
                         && PROBE.read(known.readings()) instanceof Reading.Known<Marks>(var marks)
@@ -78,8 +80,9 @@ public record Machine(String name, boolean local, Optional<HostKey> shown, Marks
     }
 
     /**
-     * By what this is known to be the same machine; empty where it is another one, and where that is not known. Clones of a
-     * template may share the host key, the machine-id, or both; they run side by side, so they differ in boot or name.
+     * Returns the evidence that both are the same machine; empty if they differ or that is unknown. Clones of a
+     * template may share the host key, the machine-id or both, but they run concurrently and so differ in boot ID or
+     * host name.
      */
     Optional<String> proofOf(Machine other) {
         if (!agree(marks.id(), other.marks.id())
@@ -88,14 +91,14 @@ public record Machine(String name, boolean local, Optional<HostKey> shown, Marks
             return Optional.empty();
         }
         if (local || other.local) {
-            return agree(marks.boot(), other.marks.boot()) ? Optional.of("machine-id and boot id") : Optional.empty();
+            return agree(marks.boot(), other.marks.boot()) ? Optional.of("machine-id and boot ID") : Optional.empty();
         }
         return holdsTheKeyOf(other) ? Optional.of("host key and machine-id") : Optional.empty();
     }
 
     /**
-     * What a node says of its keys is only believed where the other one says it, too: nobody can pass for a node whose
-     * key it does not hold, and be left out as a second name of it.
+     * A node's list of keys is trusted only if the other node's list confirms it. Otherwise a node could claim a key
+     * that it does not hold and be skipped as an alias.
      */
     private boolean holdsTheKeyOf(Machine other) {
         return agree(shown, other.shown)

@@ -19,13 +19,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One node, visited once: log in, become root, run the script, take the answers home.
+ * The data collected from one node in a single session.
  *
- * @param readings what was read
- * @param address the address that was reached
- * @param hostKey that the node has proved to hold; empty for this machine
- * @param asOf when the answers were given that an earlier visit took home, by the probe's name
- * @param kept what the next visits should know
+ * @param readings the probe outputs
+ * @param address the remote address
+ * @param hostKey the verified host key; empty for this machine
+ * @param asOf when each cached output was collected, by probe name
+ * @param kept the outputs to cache for later scans
  */
 public record NodeAnswers(
         Readings readings,
@@ -39,12 +39,16 @@ public record NodeAnswers(
         kept = Map.copyOf(kept);
     }
 
-    /** What a machine is remembered by: copies of a machine have its host key, and another machine may get its name. */
+    /** Returns a machine's cache key. It has both parts because clones share a host key and names can be reassigned. */
     static String machine(Target target, HostKey hostKey) {
         return target.name() + " " + hostKey.fingerprint();
     }
 
-    /** @throws NodeException naming the phase that failed */
+    /**
+     * Logs in, becomes root and runs the collection script.
+     *
+     * @throws NodeException with the phase that failed
+     */
     static NodeAnswers read(
             Sessions sessions,
             Target target,

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Visits many nodes side by side, each once. One bad node never stops the others. */
+/** Collects data from many nodes in parallel, once each. A failing node never stops the others. */
 public final class NodeReader {
 
     private final Sessions sessions;
@@ -30,8 +30,10 @@ public final class NodeReader {
     private final DeferredProbes deferred = new DeferredProbes();
 
     /**
-     * @param forks how many nodes are visited at the same time, at least 1
-     * @param progress told each node's phases
+     * Creates a reader.
+     *
+     * @param forks the maximum number of concurrent connections, at least 1
+     * @param progress receives each node's phases
      */
     public NodeReader(Sessions sessions, int forks, Progress progress) {
         this(sessions, forks, progress, Past.NONE);
@@ -44,19 +46,19 @@ public final class NodeReader {
         this.past = past;
     }
 
-    /** The same that does not ask for what earlier visits took home. */
+    /** Returns a copy that reuses outputs cached by earlier scans. */
     NodeReader remembering(Past known) {
         return new NodeReader(sessions, forks, progress, known);
     }
 
     /**
-     * A node after its visit.
+     * The result of collecting from one node.
      *
-     * @param answers what was read, or why nothing was
-     * @param state how far it came
-     * @param trouble what stopped it
-     * @param loginHung whether sshd took the connection, showed its key, and then let the login wait for ever
-     * @param millis from its start to its end
+     * @param answers the collected data, or why there is none
+     * @param state the node's state
+     * @param trouble the error that stopped the collection
+     * @param loginHung whether sshd accepted the connection and presented its key, but authentication timed out
+     * @param millis the total duration
      */
     public record NodeReading(
             Assignment assignment,
@@ -66,17 +68,17 @@ public final class NodeReader {
             boolean loginHung,
             long millis) {
 
-        /** What probes are read from, or why there is nothing. */
+        /** The source to read probes from, or why there is none. */
         public Reading<Source> source() {
             return answers.then(known -> Reading.known(known.readings()));
         }
     }
 
     /**
-     * Visits all, in the given order where not all can be visited at once.
+     * Collects from all nodes, starting them in order.
      *
-     * @param commands what has to be read of each
-     * @throws InterruptedException when the thread is interrupted; the visits under way are given up
+     * @param commands the commands to run on each node
+     * @throws InterruptedException if the thread is interrupted; running collections are canceled
      */
     public List<NodeReading> readAll(List<Assignment> assignments, Function<Assignment, List<ProbeCommand>> commands)
             throws InterruptedException {
@@ -84,9 +86,9 @@ public final class NodeReader {
     }
 
     /**
-     * The same for whoever has something to do with each at once, while others are still waited for.
+     * Collects from all nodes and processes each result as soon as it arrives.
      *
-     * @param then is given every visit when it ends, by the thread that made it
+     * @param then called with each result, on the thread that collected it
      */
     public <R> List<R> readAll(
             List<Assignment> assignments,
@@ -96,7 +98,7 @@ public final class NodeReader {
         return readAll(assignments, commands, assignment -> List.of(), then);
     }
 
-    /** The same with real logins, after each node's commands have run. */
+    /** Also runs login tests, after each node's commands. */
     <R> List<R> readAll(
             List<Assignment> assignments,
             Function<Assignment, List<ProbeCommand>> commands,
@@ -144,8 +146,8 @@ public final class NodeReader {
                 case WAIT, RESOLVE, CONNECT, HOST_KEY, AUTHENTICATE -> NodeResult.State.UNREACHABLE;
             };
         } catch (RuntimeException e) {
-            // A bug of ours or of a library that this node has met: it must not cost the others their result.
-            String why = Clean.line("this is a bug of holdfast, please report it: " + e, 1000);
+            // A bug in holdfast or a library must not affect the results of other nodes.
+            String why = Clean.line("internal error in holdfast, please report it: " + e, 1000);
             answers = new Reading.Unknown<>(why);
             trouble = Optional.of(new NodeResult.Trouble(Phase.PROBE, why));
             state = NodeResult.State.ERROR;

@@ -4,10 +4,10 @@ import holdfast.memory.KeptAnswer;
 import holdfast.memory.Memory;
 import java.util.Map;
 
-/** What earlier scans left for this one, and what it leaves for the next. Visits side by side use it at the same time. */
+/** The data that earlier scans stored for this one, and that this one stores for the next. Used concurrently. */
 public interface Past {
 
-    /** Nothing: all is asked. */
+    /** No stored data: everything is collected. */
     Past NONE = new Past() {
         @Override
         public Memory ofCluster(String cluster) {
@@ -24,15 +24,15 @@ public interface Past {
     };
 
     /**
-     * Who uses the API of a cluster.
+     * Returns a cluster's stored API usage.
      *
-     * @param cluster by the names that {@link Scan.Result#uses} has
+     * @param cluster a key of {@link Scan.Result#uses}
      */
     Memory ofCluster(String cluster);
 
-    /** What was kept of a machine. */
+    /** Returns a machine's cached outputs. */
     Map<String, KeptAnswer> ofMachine(String machine);
 
-    /** Keeps what a machine has answered. */
+    /** Caches a machine's outputs. */
     void keep(String machine, Map<String, KeptAnswer> answers);
 }

@@ -2,11 +2,11 @@ package holdfast.run;
 
 import holdfast.node.Phase;
 
-/** Told how far each node is; called from many threads. */
+/** Receives each node's progress. Called from many threads. */
 public interface Progress {
 
     void reached(String node, Phase phase);
 
-    /** For runs that nobody watches. */
+    /** Discards all progress. */
     Progress NONE = (node, phase) -> {};
 }

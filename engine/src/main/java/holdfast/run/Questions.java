@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** What the selected checks have to know of the nodes of one policy. */
+/** The probes that the selected checks need from the nodes of one policy. */
 final class Questions {
 
-    /** What a report tells of each node and cluster, whatever was selected. */
+    /** The probes that every report needs, regardless of the selected checks. */
     private static final List<Probe<?>> ALWAYS =
             List.of(NodeFacts.PROBE, Machine.PROBE, Membership.PROBE, Quorum.PROBE, Certificates.PROBE);
 
@@ -27,7 +27,11 @@ final class Questions {
     private final List<ProbeCommand> all;
     private final Policy policy;
 
-    /** @param interner of the whole scan */
+    /**
+     * Collects the probes of the checks.
+     *
+     * @param interner shared by the entire scan
+     */
     Questions(List<Check<?>> checks, Policy policy, Interner interner) {
         this.policy = policy;
         ALWAYS.forEach(probe -> add(shared(probe, interner)));
@@ -39,20 +43,20 @@ final class Questions {
         all = List.copyOf(commands.values());
     }
 
-    /** A probe is understood once by its identity, and checks that ask the same make one each. */
+    /** Parsed results are cached by probe identity, so equal probes from different checks must share one instance. */
     private static <T> Probe<T> shared(Probe<T> probe, Interner interner) {
         return interner.intern(probe instanceof Probe.Both<?, ?, T> both ? ofShared(both, interner) : probe);
     }
 
-    @SuppressWarnings("ReferenceEquality") // identity is what this is about
+    @SuppressWarnings("ReferenceEquality") // identity is intended here
     private static <A, B, T> Probe<T> ofShared(Probe.Both<A, B, T> both, Interner interner) {
         Probe<A> first = shared(both.first(), interner);
         Probe<B> second = shared(both.second(), interner);
-        // A constant stays itself: it is also read by who does not ask here.
+        // Preserve the identity of constants, which are also read directly by other code.
         return first == both.first() && second == both.second() ? both : Probe.both(first, second, both.combine());
     }
 
-    /** The names of its commands. */
+    /** Adds a probe and returns the names of its commands. */
     private List<String> add(Probe<?> probe) {
         List<ProbeCommand> own = probe.commands().toList();
         for (ProbeCommand command : own) {
@@ -67,7 +71,7 @@ final class Questions {
         return policy;
     }
 
-    /** All that has to run, without repeats. */
+    /** All commands to run, without duplicates. */
     List<ProbeCommand> commands() {
         return all;
     }
@@ -77,12 +81,12 @@ final class Questions {
         return probes.values().stream().flatMap(Probe::logins).toList();
     }
 
-    @SuppressWarnings("unchecked") // each stands under the check that made it
+    @SuppressWarnings("unchecked") // each probe is keyed by the check that created it
     <F> Probe<F> probe(Check<F> check) {
         return (Probe<F>) Objects.requireNonNull(probes.get(check));
     }
 
-    /** The names of the commands that a check's verdict rests on. */
+    /** The names of the commands that a check's result is based on. */
     List<String> names(Check<?> check) {
         return Objects.requireNonNull(names.get(check));
     }

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** What came back from a node, together with what is remembered of its cluster. */
+/** A node's collected data, combined with the stored history of its cluster. */
 record RememberingSource(Source source, Memory memory) implements Source {
 
     @Override

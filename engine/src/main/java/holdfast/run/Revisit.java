@@ -21,21 +21,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a visit still has to ask, where the machine was visited before. What it said then came from the node, and is believed
- * as far as what it says now.
+ * Determines which probes must run again on a previously scanned machine. Cached output came from the node and is
+ * trusted no more than fresh output.
  */
 final class Revisit {
 
-    /** Longer answers are asked for again: a fleet's have to fit into the history. */
+    /** Longer outputs are not cached, because those of an entire fleet must fit in the history database. */
     private static final int LONGEST = 64 * 1024;
 
-    /** The words that a command finds in {@code before}. */
+    /** The maximum length of a command's {@code before} value. */
     private static final int WORDS = 4096;
 
     /** The signature that {@code inputs} of {@code sections.pl} prints. */
     private static final Pattern INPUTS = Pattern.compile("#: inputs\n(\\d{1,18})\n");
 
-    /** The digests of commands: each node of a policy is asked the same. */
+    /** Command digests, cached because all nodes with the same policy run the same commands. */
     private static final Map<String, String> QUESTIONS = new ConcurrentHashMap<>();
 
     private final Map<String, KeptAnswer> earlier;
@@ -46,8 +46,10 @@ final class Revisit {
     private final Map<String, Instant> asOf = new HashMap<>();
 
     /**
-     * @param earlier what the machine answered before, by the probe's name
-     * @param now the time of this visit
+     * Plans a collection.
+     *
+     * @param earlier the machine's cached outputs, by probe name
+     * @param now the time of this scan
      */
     Revisit(Collection<ProbeCommand> commands, Map<String, KeptAnswer> earlier, Instant now) {
         this.earlier = new HashMap<>(earlier);
@@ -104,17 +106,17 @@ final class Revisit {
         return before.isEmpty() || before.length() > WORDS ? command : command.given(before);
     }
 
-    /** What has to be asked. */
+    /** The commands that must run. */
     List<ProbeCommand> due() {
         return Collections.unmodifiableList(due);
     }
 
-    /** When the answers were given that were not asked for again, by the probe's name. */
+    /** When each reused output was collected, by probe name. */
     Map<String, Instant> asOf() {
         return Map.copyOf(asOf);
     }
 
-    /** All answers: the new ones, those that stand, and those that were gone on with. */
+    /** Returns all outputs: fresh, reused, and incrementally continued. */
     Readings complete(Readings fresh) {
         for (ProbeCommand command : due) {
             KeptAnswer last = earlier.get(command.name());
@@ -143,7 +145,7 @@ final class Revisit {
             return Reading.known(new Output(
                     0, continued.together().apply(last.text(), answer.stdout()), answer.stderr(), answer.truncated()));
         } catch (RuntimeException e) {
-            return Reading.unknown("what was answered does not fit to what was answered before: %s", e);
+            return Reading.unknown("the output is inconsistent with that of the previous scan: %s", e);
         }
     }
 
@@ -151,12 +153,12 @@ final class Revisit {
         try {
             return !(recall instanceof Recall.Daily daily) || daily.lasts().test(answer);
         } catch (RuntimeException e) {
-            // What cannot be understood now is no better tomorrow.
+            // Output that cannot be parsed is not worth caching.
             return false;
         }
     }
 
-    /** What the next visits should know. */
+    /** Returns the outputs to cache for later scans. */
     Map<String, KeptAnswer> kept(Readings complete) {
         Map<String, KeptAnswer> kept = new HashMap<>();
         for (ProbeCommand command : recalling) {
@@ -169,7 +171,7 @@ final class Revisit {
                     && lasts(command.recall(), answer.stdout())) {
                 kept.put(command.name(), new KeptAnswer(question(command), now, answer.stdout()));
             } else if (command.recall() instanceof Recall.Daily && !standing.containsKey(command.name())) {
-                // Replaces an earlier output of the same day, which this one has shown to be out of date.
+                // Replaces an earlier output from the same day, which is now known to be outdated.
                 kept.put(command.name(), new KeptAnswer("", now, ""));
             }
         }

@@ -27,14 +27,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Checks every selected node at once, changes nothing, and judges each cluster as one thing. */
+/** Checks all selected nodes in parallel without changing anything, and evaluates each cluster as a unit. */
 public final class Scan {
 
-    private static final Reading<Source> NOT_KEPT = Reading.unknown("answers are kept for a fix alone");
+    private static final Reading<Source> NOT_KEPT = Reading.unknown("probe output is retained only for a fix");
 
     /**
-     * Judging gets half of the cores at most. Where that is too little it falls behind the visits, and catches up while the slowest
-     * nodes are waited for.
+     * Evaluation uses at most half of the cores. If it falls behind collection, it catches up while the slowest nodes
+     * finish.
      */
     private static final int JUDGES = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 
@@ -46,10 +46,12 @@ public final class Scan {
     private final boolean isForFix;
 
     /**
-     * @param checks the selected checks, in the catalogue's order
-     * @param forks how many nodes are visited at the same time, at least 1
-     * @param progress told each node's phases
-     * @param templates renders what a failed check suggests
+     * Creates a scan.
+     *
+     * @param checks the selected checks, in catalog order
+     * @param forks the maximum number of concurrent connections, at least 1
+     * @param progress receives each node's phases
+     * @param templates renders the files that a failed check suggests
      */
     public Scan(Sessions sessions, List<Check<?>> checks, int forks, Progress progress, Templates templates) {
         this(
@@ -71,25 +73,26 @@ public final class Scan {
         this.isForFix = isForFix;
     }
 
-    /** The same with what earlier scans learned. */
+    /** Returns a copy that uses data stored by earlier scans. */
     public Scan remembering(Past known) {
         return new Scan(reader.remembering(known), checks, time, templates, known, isForFix);
     }
 
-    /** The same whose result has all that a fix is planned from. */
+    /** Returns a copy whose result retains everything needed to plan a fix. */
     public Scan forFix() {
         return new Scan(reader, checks, time, templates, past, true);
     }
 
     /**
-     * What a run found.
+     * The result of a scan.
      *
      * @param nodes in the given order
      * @param clusters in the order of their first members
-     * @param seen what was read of each node, in the same order as {@code nodes}
-     * @param aliases the nodes that are another one's machine: judged by themselves, but one member of their cluster
-     * @param uses who used the API of each cluster and standalone node, for later scans to remember; by its CA and its name,
-     *     since a copy of a node has the CA of the original
+     * @param seen the data collected from each node, in the same order as {@code nodes}
+     * @param aliases the nodes that are the same machine as another; evaluated individually, but counted as one cluster
+     *     member
+     * @param uses the API usage of each cluster and standalone node, to be stored for later scans; keyed by CA and
+     *     name, since a cloned node has the CA of the original
      */
     public record Result(
             List<NodeResult> nodes,
@@ -107,18 +110,18 @@ public final class Scan {
     }
 
     /**
-     * A node as it was read: what a fix plans from.
+     * A node's collected data, from which a fix is planned.
      *
      * @param assignment the node and its policy
-     * @param source what came back, or why nothing did; not kept after a scan that was not for a fix
-     * @param membership which cluster it belongs to
+     * @param source the collected data, or why there is none; retained only if the scan was for a fix
+     * @param membership the cluster it belongs to
      */
     public record Seen(Assignment assignment, Reading<Source> source, Reading<Membership> membership) {}
 
     /**
-     * Visits all nodes and judges what they said. One bad node never stops the others.
+     * Collects from all nodes and evaluates the checks. A failing node never stops the others.
      *
-     * @throws InterruptedException when the thread is interrupted; the visits under way are given up
+     * @throws InterruptedException if the thread is interrupted; running collections are canceled
      */
     public Result run(List<Assignment> assignments) throws InterruptedException {
         ExecutorService judging = Executors.newFixedThreadPool(
@@ -130,10 +133,13 @@ public final class Scan {
         }
     }
 
-    /** A node with what the checks of a node will say. */
+    /** A node and the pending findings of its node checks. */
     private record Judged(Visited node, Future<List<Finding>> findings) {}
 
-    /** One time over all nodes. What can be judged is judged while others are still waited for. */
+    /**
+     * One pass over all nodes. Evaluation starts as soon as its data is complete, while other nodes are still being
+     * collected.
+     */
     private final class Sweep {
         private final List<Assignment> assignments;
         private final Spool spool;
@@ -142,10 +148,10 @@ public final class Scan {
         private final Interner interner = new Interner();
         private final Assessor assessor = new Assessor(checks, new Findings(templates, time, isForFix, interner));
 
-        /** By identity, since a policy takes long to compare; all are there before the first node is visited. */
+        /** Keyed by identity, since comparing policies is slow. Fully populated before the first connection. */
         private final IdentityHashMap<Policy, Questions> questions = new IdentityHashMap<>();
 
-        /** One that was judged early counts only where it is the very same when all nodes are there. */
+        /** An early evaluation is used only if the datacenter is unchanged once all nodes have responded. */
         private final Map<Datacenter, Future<Assessor.Together>> assessed = new ConcurrentHashMap<>();
 
         Sweep(List<Assignment> assignments, Spool spool, ExecutorService judging) {
@@ -195,7 +201,7 @@ public final class Scan {
             List<Visited> visited = all.stream().map(Judged::node).toList();
             List<Datacenter> datacenters = Datacenter.among(visited);
             datacenters.forEach(this::assess);
-            // Not before: no login waits for another one's lock on the history. What a fix reads is about to change.
+            // Store only now, so that no login waits for a lock on the history. Data read for a fix is about to change.
             if (!isForFix) {
                 visited.forEach(node -> node.leave(past));
             }
@@ -222,7 +228,7 @@ public final class Scan {
                 Visited node = one.node();
                 Datacenter home = Objects.requireNonNull(homes.get(node));
                 List<Finding> own = SideBySide.outcome(one.findings());
-                // Where there is a cluster, the findings of its checks are the cluster's.
+                // For a cluster member, the findings of cluster checks belong to the cluster.
                 nodes.add(node.result(
                         home.cluster().map(Scan::name),
                         home.cluster().isPresent() ? own : assessor.merged(own, together(home))));

@@ -8,12 +8,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that may be needed again before a scan ends. The first few stay in memory; a large fleet's go into a file without a name,
- * which nobody else can open and which is gone with the process. Where that cannot be written they stay in memory, too.
+ * Holds data that may be needed again before a scan ends. Small amounts stay in memory. For a large fleet, the rest
+ * goes to an unlinked file, which others cannot open and which disappears with the process. If that file cannot be
+ * written, everything stays in memory.
  */
 final class Spool implements AutoCloseable {
 
-    /** Enough for a hundred nodes and more. */
+    /** Enough for more than a hundred nodes. */
     private static final int IN_MEMORY = 2 * 1024 * 1024;
 
     private final Path directory;
@@ -21,7 +22,7 @@ final class Spool implements AutoCloseable {
     private @Nullable RandomAccessFile file;
     private long end;
 
-    /** One among the temporary files. */
+    /** Creates a spool in the temporary directory. */
     Spool() {
         this(
                 Path.of(Optional.ofNullable(System.getenv("TMPDIR"))
@@ -30,13 +31,17 @@ final class Spool implements AutoCloseable {
                 IN_MEMORY);
     }
 
-    /** @param room how many bytes stay in memory */
+    /**
+     * Creates a spool in a directory.
+     *
+     * @param room the number of bytes to hold in memory
+     */
     Spool(Path directory, long room) {
         this.directory = directory;
         this.room = room;
     }
 
-    /** What was put there. */
+    /** A handle to stored data. */
     interface Entry {
         byte[] read() throws IOException;
     }
@@ -57,7 +62,7 @@ final class Spool implements AutoCloseable {
         if (file == null) {
             Path name = Files.createTempFile(directory, "holdfast-", ".spool");
             try {
-                // Not a channel: one thread's interrupt would close that for all.
+                // Not a channel, which an interrupt of one thread would close for all.
                 file = new RandomAccessFile(name.toFile(), "rw");
             } finally {
                 Files.delete(name);
@@ -81,14 +86,14 @@ final class Spool implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        // A visit that was given up may still come.
+        // A canceled collection may still deliver its data.
         room = Long.MAX_VALUE;
         try {
             if (file != null) {
                 file.close();
             }
         } catch (IOException e) {
-            // Nothing in it is needed any more.
+            // The content is no longer needed.
         }
     }
 }

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What a node answered, put away until its cluster is judged, and until the history takes it. */
+/** A node's probe outputs, spooled until its cluster is evaluated and they are stored in the history. */
 final class SpooledAnswers {
 
     private final Spool.Entry packed;
@@ -25,7 +25,7 @@ final class SpooledAnswers {
     private final LoginUsed login;
     private final Optional<HostKey> hostKey;
 
-    /** Of the answers that need not be asked for again, the digest of the question, by the probe's name. */
+    /** The command digests of the cacheable outputs, by probe name. */
     private final Map<String, String> kept;
 
     SpooledAnswers(NodeAnswers answers, Spool spool, Interner interner) {
@@ -44,11 +44,11 @@ final class SpooledAnswers {
         try {
             return Reading.known(new Readings(PackedAnswers.unpack(packed.read()), clock, now, login));
         } catch (IOException e) {
-            return Reading.unknown("its answers could not be read back from a temporary file of this machine: %s", e);
+            return Reading.unknown("cannot read the collected data back from a temporary file on this machine: %s", e);
         }
     }
 
-    /** Leaves them for the next visit, where the machine can be known again. */
+    /** Caches the outputs for the next scan, if the machine can be identified by its host key. */
     void leave(Target target, Past past) {
         if (hostKey.isEmpty()) {
             return;
@@ -62,7 +62,7 @@ final class SpooledAnswers {
             });
             past.keep(NodeAnswers.machine(target, hostKey.get()), answers);
         } catch (IOException e) {
-            // The next visit goes on from the one before.
+            // The next scan continues from the previously cached data.
         }
     }
 }

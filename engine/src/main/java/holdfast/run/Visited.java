@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** One node of a scan after its visit, as small as it can be; identity matters, two of them may look alike. */
+/** A compact record of one scanned node. Compared by identity, since two nodes may have equal data. */
 final class Visited {
 
     final Assignment assignment;
@@ -25,7 +25,7 @@ final class Visited {
     final Reading<Membership> membership;
     final Optional<Machine> machine;
     final ClusterKey cluster;
-    /** When the answers were given that were not asked for at this visit, by the probes' names. */
+    /** When each reused output was collected, by probe name. */
     final Map<String, Instant> asOf;
 
     private final String address;
@@ -61,7 +61,7 @@ final class Visited {
                 interner.intern(own.packages()));
     }
 
-    /** Each member has the whole cluster's list. */
+    /** Every member has the entire cluster's member list. */
     private static Membership shared(Membership own, Interner interner) {
         return new Membership(
                 own.nodeName(),
@@ -84,20 +84,20 @@ final class Visited {
         return answers instanceof Reading.Known<SpooledAnswers>;
     }
 
-    /** Its answers, unpacked anew, with what is remembered of its cluster. */
+    /** Unpacks the node's outputs and combines them with the stored history of its cluster. */
     Reading<Source> source(Memory memory) {
         return answers.then(SpooledAnswers::readings)
                 .then(readings -> Reading.known(new RememberingSource(readings, memory)));
     }
 
-    /** Leaves its answers for the next visit. */
+    /** Caches the node's outputs for the next scan. */
     void leave(Past past) {
         if (answers instanceof Reading.Known<SpooledAnswers>(var spooled)) {
             spooled.leave(assignment.target(), past);
         }
     }
 
-    /** Its membership, where it is known to be in a cluster. */
+    /** The node's membership, if it is known to be in a cluster. */
     Optional<Membership> clustered() {
         return membership instanceof Reading.Known<Membership>(var known) && known.clustered()
                 ? Optional.of(known)
@@ -117,12 +117,12 @@ final class Visited {
                 List.of());
     }
 
-    /** Those that are another one's machine. */
+    /** Returns the nodes that are the same machine as another. */
     static List<Alias> aliases(List<Visited> nodes) {
         return Alias.among(nodes.stream().flatMap(node -> node.machine.stream()).toList());
     }
 
-    /** A machine is one member, with one voice, under however many names. */
+    /** Removes aliases, so that each machine counts as one member. */
     static List<Visited> machines(List<Visited> nodes) {
         Set<String> repeated = aliases(nodes).stream().map(Alias::name).collect(Collectors.toSet());
         return nodes.stream().filter(node -> !repeated.contains(node.name())).toList();

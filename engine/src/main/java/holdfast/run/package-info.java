@@ -1,4 +1,4 @@
-/** One run: open, read, judge; a fleet at a time. */
+/** A run over a fleet: connect, collect, evaluate. */
 @NullMarked
 package holdfast.run;
 

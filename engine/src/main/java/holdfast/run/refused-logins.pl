@@ -1,6 +1,7 @@
 # Counts the SSH logins from the controller's address that sshd refused recently. Requires sections.pl.
 my ($address) = split ' ', $ENV{SSH_CONNECTION} // "";
-# sshd's own penalties (PerSourcePenalties) expire within seconds. The others count failures for ten minutes by default.
+# sshd's own penalties (PerSourcePenalties) expire within seconds. These tools count failures for ten minutes by
+# default.
 my $seconds = processes("fail2ban-server|sshguard|crowdsec") ? 600 : 30;
 $patience = 5;
 my ($log, $status) = output("journalctl", "--quiet", "--output=cat", "--since=-${seconds}s", "_COMM=sshd", "_COMM=sshd-session");
