@@ -28,20 +28,20 @@ import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
 /**
- * What {@code ansible.cfg} and the {@code ANSIBLE_…} variables say about getting into hosts; a variable outranks the
- * file, as with Ansible.
+ * The connection settings from {@code ansible.cfg} and the {@code ANSIBLE_…} environment variables. As in Ansible, a
+ * variable overrides the file.
  *
  * @param file the file that was found
- * @param inventory what to read where the command line names nothing
- * @param remoteUser who logs in
- * @param remotePort where sshd listens
+ * @param inventory the sources to read if the command line specifies none
+ * @param remoteUser the login user
+ * @param remotePort the SSH port
  * @param privateKey the key to log in with
  * @param become whether to become root after the login
  * @param sshArgs {@code ssh_args}, {@code ssh_common_args} and {@code ssh_extra_args}
- * @param vaultIds where the vault's passwords are
- * @param uncheckedHostKeys what would have host keys not checked
- * @param otherBecome how the file would have somebody become another user than root, or by another way than sudo
- * @param ignoredFiles regular expressions for the names in an inventory directory that are not read
+ * @param vaultIds the sources of vault passwords
+ * @param uncheckedHostKeys the setting that would disable host key checking
+ * @param otherBecome the setting that selects a become user other than root or a method other than sudo
+ * @param ignoredFiles regular expressions for the names to skip in an inventory directory
  * @param mergesHashes whether {@code hash_behaviour} is {@code merge}
  */
 public record AnsibleConfig(
@@ -76,15 +76,15 @@ public record AnsibleConfig(
     /** A file or program with a vault password, and the label that a client script is called with. */
     public record VaultId(String label, Path file) {}
 
-    /** What ssh gets on its command line, as Ansible keeps it: three texts that a shell would split. */
+    /** The command-line arguments for ssh as Ansible stores them: three strings, not yet split into words. */
     public record SshArgs(Optional<String> args, Optional<String> common, Optional<String> extra) {}
 
-    /** As a file, it says nothing, and no other one is looked for; the variables still count. */
+    /** Selects an empty configuration file and stops the search; environment variables still apply. */
     public static final Path NO_FILE = Path.of("/dev/null");
 
-    /** What {@link Names#isLogin} takes, for messages. */
+    /** Describes what {@link Names#isLogin} accepts, for messages. */
     public static final String LOGIN_RULE =
-            "a user's name (letters, digits, \".\", \"_\", \"-\", \"@\" and \"+\", not \"-\" first)";
+            "a user name (letters, digits, \".\", \"_\", \"-\", \"@\" and \"+\", not starting with \"-\")";
 
     private static final Pattern SECTION = Pattern.compile("\\[([^]]+)].*");
     private static final Pattern SETTING = Pattern.compile("([^=:]+?)\\s*[=:]\\s*(.*)");
@@ -97,7 +97,7 @@ public record AnsibleConfig(
         ignoredFiles = List.copyOf(ignoredFiles);
     }
 
-    /** Whether it says nothing about getting into hosts. */
+    /** Whether there are no connection settings. */
     public boolean isSilent() {
         return equals(new AnsibleConfig(
                 file,
@@ -114,22 +114,22 @@ public record AnsibleConfig(
                 mergesHashes));
     }
 
-    /** Whether Ansible leaves out the entry of an inventory directory with this name. */
+    /** Whether Ansible skips an inventory directory entry with this name. */
     public boolean ignores(String name) {
         return ignoredFiles.stream()
                 .anyMatch(pattern -> Pattern.compile(pattern).matcher(name).find());
     }
 
-    /** What says all this, for a message. */
+    /** The origin of this configuration, for messages. */
     public String source() {
         return file.map(Path::toString).orElse("the environment (ANSIBLE_…)");
     }
 
     /**
-     * The file that Ansible would use: {@code ANSIBLE_CONFIG}, {@code ./ansible.cfg}, {@code ~/.ansible.cfg},
+     * Returns the file that Ansible would use: {@code ANSIBLE_CONFIG}, {@code ./ansible.cfg}, {@code ~/.ansible.cfg},
      * {@code /etc/ansible/ansible.cfg}.
      *
-     * @param notices told why a file is passed over
+     * @param notices receives the reason if a file is skipped
      */
     public static Optional<Path> find(
             Path directory, Path home, Function<String, Optional<String>> environment, Consumer<String> notices) {
@@ -145,7 +145,7 @@ public record AnsibleConfig(
         boolean open = Files.exists(here) && isWorldWritable(directory);
         if (open) {
             notices.accept(
-                    "%s is not used, as with Ansible: anybody may write to this directory; name it in ANSIBLE_CONFIG"
+                    "ignoring %s because its directory is world-writable, as Ansible does; to use the file, set ANSIBLE_CONFIG"
                             .formatted(here));
         }
         return Stream.of(
@@ -165,7 +165,7 @@ public record AnsibleConfig(
         }
     }
 
-    /** Reads the file, if there is one, and the variables over it. */
+    /** Reads the file, if any, and applies the environment variables over it. */
     public static AnsibleConfig read(
             Optional<Path> file,
             Path directory,
@@ -213,7 +213,7 @@ public record AnsibleConfig(
                         .isPresent());
     }
 
-    /** As Python's configparser reads it, with the comments that Ansible allows behind a value. */
+    /** Parses the file like Python's configparser, including the inline comments that Ansible allows. */
     private static Map<String, String> settings(String file, String text, Problems problems) {
         Map<String, String> settings = new LinkedHashMap<>();
         String section = "";
@@ -243,10 +243,10 @@ public record AnsibleConfig(
                 last = section + "." + setting.group(1).toLowerCase(Locale.ROOT);
                 settings.put(last, setting.group(2));
             } else {
-                // Ansible does not start with such a file either.
+                // Ansible also refuses to start with such a file.
                 problems.add(
                         new Where(file, number, 1),
-                        "\"%s\" is no setting: write key = value; --no-ansible-config does without this file"
+                        "\"%s\" is not a valid setting: use key = value, or ignore this file with --no-ansible-config"
                                 .formatted(Clean.line(line.strip(), 60)));
             }
         }
@@ -284,14 +284,14 @@ public record AnsibleConfig(
                     .filter(text -> !text.isEmpty());
         }
 
-        /** What says something: the variable where it is set, else the file. */
+        /** Returns a setting's origin: the environment variable if it is set, otherwise the file. */
         private String place(String variable) {
             return file.filter(path -> environment.apply(variable).isEmpty())
                     .map(Path::toString)
                     .orElse(variable);
         }
 
-        /** A value that goes into a login, or none with a problem added at its place. */
+        /** Returns a validated login setting. If it is invalid, adds a problem at its origin and returns empty. */
         Optional<String> checked(String variable, String key, Predicate<String> right, String rule) {
             Optional<String> text = text(variable, key);
             text.filter(right.negate())
@@ -302,14 +302,14 @@ public record AnsibleConfig(
             return text.filter(right);
         }
 
-        /** What says no to a setting, for a message. */
+        /** Returns the origin of a setting that is disabled, for messages. */
         Optional<String> switchedOff(String variable, String key) {
             return text(variable, key)
                     .filter(text ->
                             List.of("false", "no", "off", "0", "n", "f").contains(text.toLowerCase(Locale.ROOT)))
                     .map(text -> place(variable).equals(variable)
                             ? variable
-                            : "%s of %s".formatted(key.substring(key.indexOf('.') + 1), place(variable)));
+                            : "%s in %s".formatted(key.substring(key.indexOf('.') + 1), place(variable)));
         }
 
         private static String unquoted(String text) {
@@ -319,7 +319,7 @@ public record AnsibleConfig(
             return quoted ? text.substring(1, text.length() - 1) : text;
         }
 
-        /** A path is relative to the file that names it; one in a variable, to the working directory. */
+        /** A path in the file is relative to that file; a path in a variable is relative to the working directory. */
         Optional<Path> path(String variable, String key) {
             return text(variable, key)
                     .map(text -> resolve(text, environment.apply(variable).isPresent()));
@@ -334,7 +334,7 @@ public record AnsibleConfig(
             }
         }
 
-        /** Every password is tried, whatever its label. */
+        /** Every password is tried, regardless of its label. */
         List<VaultId> vaultIds() {
             List<VaultId> files = new ArrayList<>();
             path("ANSIBLE_VAULT_PASSWORD_FILE", "defaults.vault_password_file")
@@ -364,7 +364,7 @@ public record AnsibleConfig(
                 } catch (PatternSyntaxException e) {
                     problems.add(
                             Where.in(place(variable)),
-                            "ignore_patterns has \"%s\", which is not a regular expression that holdfast supports (%s): rewrite it"
+                            "ignore_patterns contains the invalid or unsupported regular expression \"%s\" (%s): rewrite it"
                                     .formatted(Clean.line(pattern, 80), e.getDescription()));
                 }
             }
@@ -373,7 +373,10 @@ public record AnsibleConfig(
             return patterns;
         }
 
-        /** A comma-separated list. Of a template, as {@code ansible-config init} writes it, the quoted items count. */
+        /**
+         * Reads a comma-separated list. For a template, as written by {@code ansible-config init}, uses the quoted
+         * items.
+         */
         private List<String> list(String variable, String key, String olderKey) {
             String text = text(variable, key).or(() -> text(variable, olderKey)).orElse("");
             Stream<String> items = text.startsWith("{{")

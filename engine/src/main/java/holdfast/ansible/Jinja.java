@@ -8,22 +8,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates the templates that connection values are made of: other variables, the environment, and the filters
- * {@code default}, {@code lower}, {@code upper}, {@code trim} and {@code int}. Everything else is refused, so that a
- * template can do nothing but be replaced by text.
+ * Evaluates the templates used in connection settings: other variables, environment lookups, and the filters
+ * {@code default}, {@code lower}, {@code upper}, {@code trim} and {@code int}. Everything else is rejected, so a
+ * template can only produce text.
  *
  * <p>Values are {@code String}, {@code Boolean}, {@code Long}, {@code Double}, {@code List}, {@code Map}, or null for
  * Python's None.
  */
 public final class Jinja {
 
-    /** Where the values of variables come from. */
+    /** Supplies the values of variables. */
     public interface Variables {
 
         /**
-         * The value of a variable, or {@link Jinja#undefined}.
+         * Returns a variable's value, or {@link Jinja#undefined}.
          *
-         * @throws NotOpened where the value itself cannot be had
+         * @throws NotOpened if the value cannot be decrypted or evaluated
          */
         @Nullable
         Object get(String name) throws NotOpened;
@@ -37,12 +37,12 @@ public final class Jinja {
         this.environment = environment;
     }
 
-    /** What stands for a variable that is not set. */
+    /** Returns the placeholder for an undefined variable. */
     public static Object undefined(String name) {
-        return new Undefined("the variable %s, which is not set".formatted(name));
+        return new Undefined("the undefined variable %s".formatted(name));
     }
 
-    /** Whether a text is one that Ansible would evaluate. */
+    /** Whether Ansible would evaluate this text as a template. */
     public static boolean isTemplate(String text) {
         return text.contains("{{") || text.contains("{%") || text.contains("{#");
     }
@@ -53,9 +53,9 @@ public final class Jinja {
     }
 
     /**
-     * The text with its expressions replaced.
+     * Returns the text with its expressions replaced.
      *
-     * @param limit how long it may become
+     * @param limit the maximum length of the result
      */
     public String evaluate(String text, int limit) throws NotOpened {
         StringBuilder out = new StringBuilder();
@@ -72,12 +72,12 @@ public final class Jinja {
                 throw new NotOpened("is a template with a statement or a comment, which only Ansible can evaluate");
             }
             Expression expression = new Expression(text, open + 2);
-            // Only what stands in the template is trimmed, not what an expression gave.
+            // Trim only the template's literal text, not the result of an expression.
             String before = text.substring(at, open);
             out.append(text.startsWith("-", open + 2) && expression.take('-') ? before.stripTrailing() : before);
             String value = printed(expression.value());
             if (value.length() > limit - out.length()) {
-                throw new NotOpened("is a template that gives far too much text");
+                throw new NotOpened("is a template whose output is too long");
             }
             out.append(value);
             boolean trims = expression.take('-');
@@ -91,24 +91,29 @@ public final class Jinja {
         }
     }
 
-    /** What an expression leaves in the text: Ansible has nothing for None. */
+    /** Renders an expression's value. Ansible renders None as an empty string. */
     private static String printed(@Nullable Object value) throws NotOpened {
         return value == null ? "" : text(value);
     }
 
-    /** As Python's {@code str}. */
+    /** Like Python's {@code str}. */
     private static String text(@Nullable Object value) throws NotOpened {
         return switch (value) {
             case null -> "None";
             case Boolean flag -> flag ? "True" : "False";
-            case List<?> list -> throw new NotOpened("is a template that gives a list");
-            case Map<?, ?> map -> throw new NotOpened("is a template that gives a map");
-            case Undefined undefined -> throw new NotOpened("is a template with %s".formatted(undefined.what));
+            case List<?> list -> throw new NotOpened("is a template that evaluates to a list");
+            case Map<?, ?> map -> throw new NotOpened("is a template that evaluates to a map");
+            case Undefined undefined ->
+                throw new NotOpened("is a template that refers to %s".formatted(undefined.what));
             default -> value.toString();
         };
     }
 
-    /** @param what for a message: the variable that is not set */
+    /**
+     * An undefined value.
+     *
+     * @param what its description, for messages
+     */
     private record Undefined(String what) {}
 
     /** One expression, read and evaluated from left to right. */
@@ -130,8 +135,8 @@ public final class Jinja {
             String rest = text.substring(at, end < 0 ? text.length() : end).strip();
             return new NotOpened(
                     end < 0
-                            ? "is a template whose \"{{\" is not closed"
-                            : "is a template that only Ansible can evaluate: here are variables, lookup('env', …) and the filters default, lower, upper, trim and int, not \"%s\""
+                            ? "is a template with an unclosed \"{{\""
+                            : "is a template that only Ansible can evaluate: holdfast supports variables, lookup('env', …) and the filters default, lower, upper, trim and int, but not \"%s\""
                                     .formatted(rest.length() > 40 ? rest.substring(0, 40) + "…" : rest));
         }
 
@@ -273,7 +278,7 @@ public final class Jinja {
                 otherwise = text(value());
             }
             expect(')');
-            // As Ansible: an environment variable that is not set is an empty text, not an undefined one.
+            // As in Ansible, an unset environment variable is an empty string, not undefined.
             return environment.apply(variable).<Object>map(found -> found).orElse(otherwise);
         }
 
@@ -300,11 +305,12 @@ public final class Jinja {
                     case List<?> list
                     when key instanceof Long index && index < list.size() -> list.get(index.intValue());
                     // The key may be a secret.
-                    case Map<?, ?> map when key instanceof String -> new Undefined("a key that its map does not have");
-                    case List<?> list when key instanceof Long -> new Undefined("an index beyond the end of its list");
-                    case null -> new Undefined("a part of a variable that is empty");
+                    case Map<?, ?> map when key instanceof String -> new Undefined("a map key that does not exist");
+                    case List<?> list when key instanceof Long -> new Undefined("a list index that is out of range");
+                    case null -> new Undefined("an element of an empty variable");
                     default -> {
-                        // A text has parts to Python, and a map may have numbers for keys: no default may hide them.
+                        // Python can index strings, and maps may have numeric keys. Reject these cases so that a
+                        // default cannot mask them.
                         at = start;
                         throw refused();
                     }
@@ -351,7 +357,7 @@ public final class Jinja {
             };
         }
 
-        /** These filters have no arguments that would be of use here. */
+        /** Rejects arguments, which are not useful for these filters here. */
         private String alone(String value) throws NotOpened {
             if (take('(') && !take(')')) {
                 throw refused();

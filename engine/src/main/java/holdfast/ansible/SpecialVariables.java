@@ -3,10 +3,10 @@ package holdfast.ansible;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The variables that mean something to Ansible: those that it sets itself, and those that an inventory sets for it. */
+/** The variables that have a meaning to Ansible: those it sets itself, and those an inventory sets for it. */
 public final class SpecialVariables {
 
-    /** Ansible's "magic variables" that do not begin as the others do. */
+    /** Ansible's "magic variables" without the {@code ansible_} prefix. */
     private static final Set<String> MAGIC = Set.of(
             "environment",
             "group_names",
@@ -22,7 +22,7 @@ public final class SpecialVariables {
             "role_uuid",
             "vars");
 
-    /** Of ansible-core's plugins for connections, becoming and shells (their {@code vars}), without {@code ansible_}. */
+    /** The {@code vars} of ansible-core's connection, become and shell plugins, without {@code ansible_}. */
     private static final Set<String> SETTINGS = Set.of(
             "admin_users",
             "async_dir",
@@ -104,7 +104,7 @@ public final class SpecialVariables {
             "timeout",
             "user");
 
-    /** The same of other connections, and the interpreters of modules. */
+    /** The variables of other connection plugins, and module interpreters. */
     private static final Pattern FAMILIES = Pattern.compile(
             "(aws_ssm|buildah|docker|httpapi|incus|kubectl|libssh|lxd|netconf|paramiko|persistent|podman|psrp|winrm)_\\w+"
                     + "|\\w+_interpreter");
@@ -113,13 +113,13 @@ public final class SpecialVariables {
 
     private SpecialVariables() {}
 
-    /** Whether an inventory sets this variable so that Ansible gets into a host and can work there. */
+    /** Whether this is a connection or execution setting that an inventory can set. */
     public static boolean isSetting(String name) {
         String rest = name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : "";
         return SETTINGS.contains(rest) || FAMILIES.matcher(rest).matches();
     }
 
-    /** Whether a run of Ansible sets this variable itself, as it does its facts, where an inventory says nothing of it. */
+    /** Whether Ansible sets this variable at run time, like a fact, if the inventory does not. */
     public static boolean isOfRun(String name) {
         return MAGIC.contains(name) || (name.startsWith(PREFIX) && !isSetting(name));
     }

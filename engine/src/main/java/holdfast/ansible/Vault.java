@@ -23,8 +23,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens what {@code ansible-vault} has encrypted (ansible, parsing/vault/__init__.py): AES-256 in counter mode, its
- * keys made from the password by PBKDF2, and an HMAC over the ciphertext that tells a wrong password from a right one.
+ * Decrypts {@code ansible-vault} data (ansible, parsing/vault/__init__.py): AES-256 in counter mode, with keys derived
+ * from the password by PBKDF2 and an HMAC over the ciphertext that detects a wrong password.
  */
 public final class Vault {
 
@@ -34,25 +34,37 @@ public final class Vault {
     private static final int KEY = 32;
     private static final int BLOCK = 16;
 
-    /** Has the passwords once somebody needs them: a program may have to ask a person. */
+    /** Supplies the passwords lazily, since a password script may prompt the user. */
     public interface Passwords {
 
-        /** @throws NotOpened with the reason, as the end of a sentence that begins with what is encrypted */
+        /**
+         * Returns the passwords.
+         *
+         * @throws NotOpened with the reason, phrased to follow the name of the encrypted item
+         */
         List<Secret> get() throws NotOpened;
     }
 
     private final Passwords source;
     private @Nullable List<Secret> passwords;
     private @Nullable NotOpened refusal;
-    /** The same value is laid over many hosts, and each opening costs thousands of rounds. */
+    /** Cached because many hosts inherit the same value and each decryption takes thousands of rounds. */
     private final Map<String, Optional<Secret>> opened = new ConcurrentHashMap<>();
 
-    /** @param passwords tried in this order; without any nothing can be opened */
+    /**
+     * Creates a vault with fixed passwords.
+     *
+     * @param passwords tried in this order; with none, nothing can be decrypted
+     */
     public Vault(List<Secret> passwords) {
         this(() -> passwords);
     }
 
-    /** @param source asked once, and only where something is encrypted */
+    /**
+     * Creates a vault with lazy passwords.
+     *
+     * @param source called at most once, and only if something is encrypted
+     */
     public Vault(Passwords source) {
         this.source = source;
     }
@@ -72,26 +84,26 @@ public final class Vault {
         return passwords;
     }
 
-    /** Whether a text or file is one that {@code ansible-vault} made. */
+    /** Whether a text was produced by {@code ansible-vault}. */
     public static boolean isSealed(String text) {
         return text.startsWith("$ANSIBLE_VAULT");
     }
 
-    /** What was encrypted. */
+    /** Returns the decrypted text. */
     public Secret open(String sealed) throws NotOpened {
         String[] lines = sealed.strip().split("\\s+");
         Matcher header = HEADER.matcher(lines[0]);
         if (!header.matches()) {
-            throw new NotOpened("is marked as encrypted, but does not begin as what ansible-vault writes");
+            throw new NotOpened("is marked as encrypted but has no valid ansible-vault header");
         }
         if (!header.group("cipher").equals("AES256")) {
-            throw new NotOpened(
-                    "is encrypted with %s, which is not opened here: encrypt it anew with ansible-vault rekey"
-                            .formatted(header.group("cipher")));
+            throw new NotOpened("is encrypted with the unsupported cipher %s: re-encrypt it with ansible-vault rekey"
+                    .formatted(header.group("cipher")));
         }
         List<Secret> known = passwords();
         if (known.isEmpty()) {
-            throw new NotOpened("is encrypted with ansible-vault: name the password's file with --vault-password-file");
+            throw new NotOpened(
+                    "is encrypted with ansible-vault: specify the password file with --vault-password-file");
         }
         String body = String.join("", Arrays.asList(lines).subList(1, lines.length));
         Optional<Secret> text = opened.get(body);
@@ -99,17 +111,16 @@ public final class Vault {
             text = decrypt(body, known);
             opened.put(body, text);
         }
-        return text.orElseThrow(() -> new NotOpened("is encrypted with ansible-vault, and not with this password%s"
-                .formatted(
-                        header.group("label") == null ? "" : " (its label is %s)".formatted(header.group("label")))));
+        return text.orElseThrow(() -> new NotOpened("cannot be decrypted: incorrect vault password%s"
+                .formatted(header.group("label") == null ? "" : " (vault ID %s)".formatted(header.group("label")))));
     }
 
     private static Optional<Secret> decrypt(String body, List<Secret> passwords) throws NotOpened {
         try {
-            // Hexadecimal twice: three fields of it, and all of that once more.
+            // Hex-encoded twice: three hex fields, encoded again together.
             String[] fields = new String(HexFormat.of().parseHex(body), StandardCharsets.US_ASCII).split("\n", -1);
             if (fields.length != 3) {
-                throw new NotOpened("is encrypted with ansible-vault, but damaged");
+                throw new NotOpened("is encrypted with ansible-vault but is corrupt");
             }
             byte[] salt = HexFormat.of().parseHex(fields[0]);
             byte[] seal = HexFormat.of().parseHex(fields[1]);
@@ -124,9 +135,10 @@ public final class Vault {
             }
             return Optional.empty();
         } catch (IllegalArgumentException e) {
-            throw new NotOpened("is encrypted with ansible-vault, but damaged");
+            throw new NotOpened("is encrypted with ansible-vault but is corrupt");
         } catch (GeneralSecurityException e) {
-            throw new NotOpened("is encrypted with ansible-vault, and this Java cannot open it: " + e.getMessage());
+            throw new NotOpened(
+                    "is encrypted with ansible-vault and cannot be decrypted by this Java runtime: " + e.getMessage());
         }
     }
 
@@ -150,7 +162,7 @@ public final class Vault {
         byte[] padded = cipher.doFinal(text);
         int padding = padded.length == 0 ? 0 : padded[padded.length - 1];
         if (padding < 1 || padding > BLOCK || padding > padded.length) {
-            throw new NotOpened("is encrypted with ansible-vault, but damaged");
+            throw new NotOpened("is encrypted with ansible-vault but is corrupt");
         }
         try {
             return Secret.of(StandardCharsets.UTF_8
@@ -159,7 +171,7 @@ public final class Vault {
                     .toString()
                     .toCharArray());
         } catch (CharacterCodingException e) {
-            throw new NotOpened("is encrypted with ansible-vault, and what it holds is not UTF-8 text");
+            throw new NotOpened("is encrypted with ansible-vault, and the decrypted content is not UTF-8 text");
         }
     }
 }

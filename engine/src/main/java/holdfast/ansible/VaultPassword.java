@@ -13,32 +13,44 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 
-/** The password of a vault: a file's text, or what the file prints where it is a program. */
+/** Reads a vault password from a file, or from the file's output if it is executable. */
 public final class VaultPassword {
 
     static final String DEFAULT_LABEL = "default";
 
     private static final int LIMIT = 64 << 10;
 
-    /** Long enough for a person to find a password and type it. */
+    /** Long enough for the user to look up a password and type it. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private VaultPassword() {}
 
-    /** @throws NotOpened with what is wrong with the file, as the end of a sentence that begins with its name */
+    /**
+     * Reads the password for the default vault ID.
+     *
+     * @throws NotOpened with the reason, phrased to follow the file's name
+     */
     public static Secret read(Path file) throws NotOpened {
         return read(file, DEFAULT_LABEL);
     }
 
-    /** @param label passed as {@code --vault-id} to a program whose name ends in {@code -client}, as Ansible does */
+    /**
+     * Reads the password for a vault ID.
+     *
+     * @param label passed as {@code --vault-id} to a program whose name ends in {@code -client}, as Ansible does
+     */
     public static Secret read(Path file, String label) throws NotOpened {
         return read(file, label, PATIENCE);
     }
 
-    /** @param patience how long a program may take */
+    /**
+     * Reads the password with a custom timeout.
+     *
+     * @param patience how long a program may run
+     */
     static Secret read(Path file, String label, Duration patience) throws NotOpened {
         if (!Files.exists(file)) {
-            throw new NotOpened("is not there");
+            throw new NotOpened("does not exist");
         }
         try {
             byte[] bytes =
@@ -49,11 +61,11 @@ public final class VaultPassword {
                     .toString()
                     .strip();
             if (text.isEmpty()) {
-                throw new NotOpened("gives no password");
+                throw new NotOpened("provided an empty password");
             }
             return Secret.of(text.toCharArray());
         } catch (CharacterCodingException e) {
-            throw new NotOpened("gives a password that is not UTF-8 text");
+            throw new NotOpened("provided a password that is not UTF-8 text");
         } catch (IOException e) {
             throw new NotOpened("cannot be read: " + e.getMessage());
         }
@@ -65,7 +77,7 @@ public final class VaultPassword {
         }
     }
 
-    /** Such a program often asks a person, so it has the terminal. */
+    /** Password scripts often prompt the user, so they inherit the terminal. */
     private static byte[] printed(Path program, String label, Duration patience) throws IOException, NotOpened {
         String name = program.toAbsolutePath().toString();
         ProcessBuilder builder = new ProcessBuilder(
@@ -75,14 +87,14 @@ public final class VaultPassword {
         try {
             Subprocess.Result result = Subprocess.run(builder, patience, LIMIT, 0);
             if (result.output().length > LIMIT) {
-                throw new NotOpened("prints more than %d bytes, which is no password".formatted(LIMIT));
+                throw new NotOpened("printed more than %d bytes, which is too long for a password".formatted(LIMIT));
             }
             if (result.exitStatus() != 0) {
-                throw new NotOpened("ended with exit status %d".formatted(result.exitStatus()));
+                throw new NotOpened("failed with exit status %d".formatted(result.exitStatus()));
             }
             return result.output();
         } catch (TimeoutException e) {
-            throw new NotOpened("gave no password within %d s".formatted(patience.toSeconds()));
+            throw new NotOpened("did not return a password within %d s".formatted(patience.toSeconds()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NotOpened("was interrupted");

@@ -7,12 +7,12 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * How to get into a host, as far as the inventory says: {@code ansible_host} and its kin, already checked.
- * What is empty here, the command line, then {@code ansible.cfg}, and then the user's ssh configuration decide.
+ * A host's validated connection settings from the inventory: {@code ansible_host} and related variables. Unset values
+ * come from the command line, then {@code ansible.cfg}, then the user's SSH configuration.
  *
- * @param sshArguments what ssh would get on its command line, word by word
- * @param foreign whether it is reached by other means than ssh, as a switch or a Windows host is
- * @param secret the variables among these into which something encrypted or secret went
+ * @param sshArguments the command-line arguments for ssh, split into words
+ * @param foreign whether the host uses a connection type other than SSH, as a switch or a Windows host does
+ * @param secret the variables whose values contain encrypted or secret data
  */
 public record Access(
         Optional<String> host,
@@ -30,12 +30,12 @@ public record Access(
         secret = Set.copyOf(secret);
     }
 
-    /** Whether the value of a variable such as {@code ansible_user} may be shown to nobody. */
+    /** Whether the value of a variable such as {@code ansible_user} must never be displayed. */
     public boolean isSecret(String variable) {
         return secret.contains(variable);
     }
 
-    /** Never the values: what was encrypted is among them. */
+    /** Omits the values, which may include decrypted data. */
     @Override
     public String toString() {
         return "Access";

@@ -4,9 +4,9 @@ import holdfast.node.Target;
 import holdfast.policy.Policy;
 
 /**
- * A node and what "right" means for it.
+ * A node and the policy that applies to it.
  *
- * @param target where it is
+ * @param target the node's connection settings
  * @param policy its merged policy
  */
 public record Assignment(Target target, Policy policy) {}

@@ -18,19 +18,18 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Which shard each host belongs to. The members of a cluster stay together, the shards are about equally large, and a
- * host more or less moves few others: each unit goes to the shard that its name likes best and that has room
- * (rendezvous hashing with bounded loads).
+ * Assigns hosts to shards. Cluster members stay together, shards have similar sizes, and adding or removing a host
+ * moves few others: each unit goes to its highest-ranked shard that has room (rendezvous hashing with bounded loads).
  *
- * @param count how many shards there are
- * @param shards from 1, by the hosts' names
+ * @param count the number of shards
+ * @param shards the 1-based shard numbers, by host name
  */
 public record Division(int count, Map<String, Integer> shards) {
 
-    /** The largest group that may be one cluster: Proxmox VE's clusters seldom have more members. */
+    /** The largest group that is treated as a cluster. Proxmox VE clusters rarely have more members. */
     private static final int LARGEST_GROUP = 32;
 
-    /** By how much a shard may be larger than the average, so that few hosts have to go elsewhere. */
+    /** How much larger than average a shard may be, so that few hosts are displaced. */
     private static final double SLACK = 1.05;
 
     public Division {
@@ -38,9 +37,9 @@ public record Division(int count, Map<String, Integer> shards) {
     }
 
     /**
-     * Divides hosts.
+     * Assigns hosts to shards.
      *
-     * @param groups what tells of clusters where {@code known} does not
+     * @param groups used to infer the clusters of hosts missing from {@code known}
      */
     public static Division of(
             Collection<String> hosts, Collection<Inventory.Group> groups, KnownClusters known, int count) {
@@ -63,7 +62,7 @@ public record Division(int count, Map<String, Integer> shards) {
         return new Division(count, shards);
     }
 
-    /** The shard that it likes best among those with room, or else among the emptiest. */
+    /** Returns the highest-ranked shard among those with room, otherwise among the least loaded. */
     private static int shard(long seed, int size, int[] loads, int room) {
         int best = -1;
         for (int shard = 0; shard < loads.length; shard++) {
@@ -87,7 +86,7 @@ public record Division(int count, Map<String, Integer> shards) {
         return Long.compareUnsigned(mixed(seed, shard), mixed(seed, other)) > 0;
     }
 
-    /** SplitMix64's finalizer: the same on every machine and with every Java. */
+    /** The SplitMix64 finalizer, which is identical on every machine and Java version. */
     private static long mixed(long seed, int shard) {
         long mixed = seed + (shard + 1) * 0x9e3779b97f4a7c15L;
         mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
@@ -95,20 +94,20 @@ public record Division(int count, Map<String, Integer> shards) {
         return mixed ^ (mixed >>> 31);
     }
 
-    /** A cluster that gains or loses a member keeps its place, unless that is the first by name. */
+    /** A cluster that gains or loses a member stays in its shard, unless that member is the first by name. */
     private static long seed(List<String> unit) {
         try {
             return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256")
                             .digest(unit.getFirst().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8)))
                     .getLong();
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 
-    // ------------------------------------------------------------------ what stays together
+    // ------------------------------------------------------------------ units that stay together
 
-    /** Each in the order of names, whatever their case. */
+    /** Returns the units, each sorted by name, ignoring case. */
     private static List<List<String>> units(
             Set<String> hosts, Collection<Inventory.Group> groups, KnownClusters known) {
         Map<String, String> leaders = new HashMap<>();
@@ -122,7 +121,7 @@ public record Division(int count, Map<String, Integer> shards) {
             }
         });
         for (Set<String> group : clusters(hosts, groups)) {
-            // What a scan found counts more; a host that is new joins the others of its group.
+            // Scan results take precedence; a new host joins the others in its group.
             String first = group.stream()
                     .filter(known.clusterOf()::containsKey)
                     .sorted()
@@ -141,7 +140,7 @@ public record Division(int count, Map<String, Integer> shards) {
                     name -> name.toLowerCase(Locale.ROOT))
             .thenComparing(name -> name);
 
-    /** The groups that can be clusters: not too large, and not made of smaller ones alone. */
+    /** Returns the groups that may be clusters: not too large, and not merely a union of smaller groups. */
     private static List<Set<String>> clusters(Set<String> hosts, Collection<Inventory.Group> groups) {
         List<Set<String>> possible = new ArrayList<>();
         for (Inventory.Group group : groups) {
@@ -179,7 +178,7 @@ public record Division(int count, Map<String, Integer> shards) {
 
     // ------------------------------------------------------------------ as text
 
-    /** A line for each host, for those who divide later. */
+    /** Serializes the assignment for later runs, one line per host. */
     public String text() {
         StringBuilder text = new StringBuilder();
         new TreeMap<>(shards)
@@ -188,7 +187,7 @@ public record Division(int count, Map<String, Integer> shards) {
         return text.toString();
     }
 
-    /** What {@link #text} says, of so many shards. */
+    /** Parses the output of {@link #text} for the given number of shards. */
     public static Division read(String text, int count) {
         Map<String, Integer> shards = new HashMap<>();
         text.lines().forEach(line -> {
@@ -198,7 +197,10 @@ public record Division(int count, Map<String, Integer> shards) {
         return new Division(count, shards);
     }
 
-    /** The hosts of a shard. A host that came into the inventory since has the shard that its name likes best. */
+    /**
+     * Returns the hosts of a shard. A host added to the inventory since the assignment goes to its highest-ranked
+     * shard.
+     */
     public List<Host> of(int shard, List<Host> hosts) {
         return hosts.stream().filter(host -> shard == shardOf(host.name())).toList();
     }

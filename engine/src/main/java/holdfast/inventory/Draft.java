@@ -27,12 +27,12 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The hosts and groups that the sources have named so far; a later source is laid over the earlier ones. */
+/** The hosts and groups read from the sources so far. Later sources override earlier ones. */
 final class Draft {
 
     static final String ALL = "all";
     static final String UNGROUPED = "ungrouped";
-    /** Says how groups of one depth outrank each other, and is no variable of their hosts. */
+    /** Orders groups of the same depth. Not inherited by their hosts as a variable. */
     static final String PRIORITY = "ansible_group_priority";
 
     private static final int MAX_HOSTS = 50_000;
@@ -42,7 +42,7 @@ final class Draft {
     private static final Pattern BRACKETED = Pattern.compile("\\[([0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*)](?::(\\d+))?");
     private static final Pattern WITH_PORT = Pattern.compile("([^:]*(?:\\[[^\\]]*][^:\\[]*)*):(\\d+)");
 
-    /** The names in an inventory directory that ansible.cfg leaves out. */
+    /** The names in an inventory directory that ansible.cfg excludes. */
     Predicate<String> ignored = name -> false;
 
     /** A host as the sources describe it. */
@@ -51,9 +51,9 @@ final class Draft {
         final Map<String, Value> vars = new LinkedHashMap<>();
         final Map<String, Value> fileVars = new LinkedHashMap<>();
         final Set<String> groups = new LinkedHashSet<>();
-        /** What a person has to mend before this host is touched. */
+        /** Errors that must be fixed before this host is used. */
         final Problems mistakes = new Problems();
-        /** Why nobody can get into this host by what is written. */
+        /** Reasons why this host's connection settings are unusable. */
         final Problems faults = new Problems();
 
         DraftHost(Where where) {
@@ -69,9 +69,9 @@ final class Draft {
         final Set<String> hosts = new LinkedHashSet<>();
         final Set<String> children = new LinkedHashSet<>();
         final Set<String> parents = new LinkedHashSet<>();
-        /** What a person has to mend before any host of this group is touched. */
+        /** Errors that must be fixed before any host in this group is used. */
         final Problems mistakes = new Problems();
-        /** Why nobody can get into the hosts of this group by what is written. */
+        /** Reasons why the connection settings of this group's hosts are unusable. */
         final Problems faults = new Problems();
 
         DraftGroup(Where where) {
@@ -82,14 +82,14 @@ final class Draft {
     final Map<String, DraftHost> hosts = new LinkedHashMap<>();
     final Map<String, DraftGroup> groups = new LinkedHashMap<>();
     final Set<String> notices = new LinkedHashSet<>();
-    /** What concerns all: a file that cannot be read, a circle of groups. */
+    /** Errors that affect all hosts, such as an unreadable file or a group cycle. */
     final Problems problems;
-    /** What is passed over, unless somebody wants to know of everything. */
+    /** Problems that are reported only in strict mode. */
     final Problems doubts = new Problems();
-    /** The keys that stand in a map twice, by the place of the one that counts. */
+    /** Duplicate map keys, by the location of the effective one. */
     final Map<Where, String> repeated = new HashMap<>();
 
-    /** The files that were encrypted: what stands in them is shown to nobody. */
+    /** The encrypted files, whose content must never be displayed. */
     final Set<String> sealed = new HashSet<>();
 
     private final Vault vault;
@@ -107,14 +107,14 @@ final class Draft {
         find(UNGROUPED).parents.add(ALL);
     }
 
-    /** The text of an encrypted file. */
+    /** Decrypts a file's text. */
     String open(String file, String text) throws NotOpened {
         String opened = vault.open(text).reveal();
         sealed.add(file);
         return opened;
     }
 
-    /** What may be told of problems: messages quote the text that they are about, so of encrypted files only the place. */
+    /** Redacts problems in encrypted files to their location, because messages quote the offending text. */
     Problems told(Problems found) {
         if (sealed.isEmpty()) {
             return found;
@@ -124,45 +124,48 @@ final class Draft {
                 .forEach(problem -> told.add(
                         problem.where(),
                         sealed.contains(problem.where().file())
-                                ? "cannot be read; the line is encrypted, so only ansible-vault view shows it"
+                                ? "invalid line in an encrypted file; inspect it with ansible-vault view"
                                 : problem.message()));
         return told;
     }
 
-    /** Whether there is such a group now; a name that nobody could select or print is told and not taken. */
+    /**
+     * Adds a group if necessary and returns whether it exists. A name that cannot be selected or printed is reported
+     * and rejected.
+     */
     boolean group(String name, Where where) {
         if (groups.containsKey(name)) {
             return true;
         }
-        // As Ansible, which takes almost any name.
-        String rule = "\"" + Clean.line(name, 80) + "\" cannot be a group's name: it is one line of at most " + MAX_NAME
-                + " characters without \"/\", and not \".\" or \"..\"";
+        // Like Ansible, accept almost any name.
+        String rule = "\"" + Clean.line(name, 80) + "\" is not a valid group name: use one line of at most " + MAX_NAME
+                + " characters without \"/\", other than \".\" or \"..\"";
         if (name.isBlank() || !name.equals(Clean.line(name, MAX_NAME))) {
             problems.add(where, rule);
             return false;
         }
         if (groups.size() >= MAX_GROUPS) {
-            problems.add(where, "more than " + MAX_GROUPS + " groups");
+            problems.add(where, "the inventory has more than " + MAX_GROUPS + " groups");
             return false;
         }
         DraftGroup group = new DraftGroup(where);
         groups.put(name, group);
         if (!VariableFiles.isFileName(name)) {
-            // It stays among the others, so that a pattern can leave it out.
+            // Keep the group, so that a pattern can exclude it.
             group.mistakes.add(where, rule);
         }
         return true;
     }
 
     /**
-     * Adds the hosts of a pattern such as {@code pve[1:3].example.com:2222} to a group and lays
-     * {@code vars} over theirs.
+     * Adds the hosts of a pattern such as {@code pve[1:3].example.com:2222} to a group and merges {@code vars} into
+     * theirs.
      *
      * @return their names
      */
     List<String> hosts(String pattern, String group, Map<String, Value> vars, Where where) {
         if (pattern.length() > MAX_PATTERN) {
-            problems.add(where, "a host's name is longer than " + MAX_PATTERN + " characters");
+            problems.add(where, "a host name is longer than " + MAX_PATTERN + " characters");
             return List.of();
         }
         String names = pattern;
@@ -180,13 +183,13 @@ final class Draft {
         List<String> added = new ArrayList<>();
         for (String name : expanded) {
             boolean possible = Names.isHost(name);
-            String rule = "\"" + Clean.line(name, 80) + "\" must be " + HOST_RULE + "; a range is written pve[01:16]";
+            String rule = "\"" + Clean.line(name, 80) + "\" must be " + HOST_RULE + "; write a range as pve[01:16]";
             if (!possible && (name.isBlank() || name.startsWith("-") || !name.equals(Clean.line(name, 250)))) {
                 problems.add(where, rule);
                 break;
             }
             if (!hosts.containsKey(name) && hosts.size() >= MAX_HOSTS) {
-                problems.add(where, "more than " + MAX_HOSTS + " hosts");
+                problems.add(where, "the inventory has more than " + MAX_HOSTS + " hosts");
                 break;
             }
             DraftHost host = hosts.computeIfAbsent(name, n -> new DraftHost(where));
@@ -196,7 +199,7 @@ final class Draft {
             lay(host.vars, vars);
             added.add(name);
             if (!possible) {
-                // Ansible takes any name. It stays among the others, so that a pattern can leave it out.
+                // Ansible accepts any name. Keep the host, so that a pattern can exclude it.
                 host.mistakes.add(where, rule);
                 break;
             }
@@ -205,12 +208,12 @@ final class Draft {
     }
 
     static final String HOST_RULE =
-            "a host name or an IP address (letters, digits, \".\", \"_\" and \"-\", not \"-\" first)";
+            "a host name or an IP address (letters, digits, \".\", \"_\" and \"-\", not starting with \"-\")";
 
-    /** Makes {@code child} a child of {@code parent}, unless that would close a circle. */
+    /** Makes {@code child} a child of {@code parent}, unless that would create a cycle. */
     void child(String parent, String child, Where where) {
         if (child.equals(ALL)) {
-            problems.add(where, "the group all holds every group and cannot be a child of " + parent);
+            problems.add(where, "the group \"all\" contains every group and cannot be a child of " + parent);
             return;
         }
         if (!group(parent, where) || !group(child, where)) {
@@ -220,15 +223,15 @@ final class Draft {
         if (!circle.isEmpty()) {
             problems.add(
                     where,
-                    "the groups go round in a circle: " + parent + " → " + String.join(" → ", circle)
-                            + "; remove one of these children");
+                    "the groups form a cycle: " + parent + " → " + String.join(" → ", circle)
+                            + "; remove one of these child entries");
             return;
         }
         find(parent).children.add(child);
         find(child).parents.add(parent);
     }
 
-    /** From {@code from} down to {@code to} along children, both included; empty when there is no way. */
+    /** Returns the path from {@code from} down to {@code to}, inclusive; empty if there is none. */
     private List<String> path(String from, String to) {
         Map<String, String> above = new HashMap<>();
         Deque<String> open = new ArrayDeque<>(List.of(from));
@@ -255,7 +258,7 @@ final class Draft {
         return Objects.requireNonNull(groups.get(group), group);
     }
 
-    /** What the last source left open: every host is in a group, every group is under {@code all}. */
+    /** Completes the draft after the last source: every host is in a group, and every group is under {@code all}. */
     void close() {
         groups.forEach((name, group) -> {
             if (!name.equals(ALL) && group.parents.isEmpty()) {
@@ -277,8 +280,8 @@ final class Draft {
     }
 
     /**
-     * Tells what stands twice in a map of variables: with Ansible the last one counts. Where it decides who is contacted,
-     * nobody is until a person has chosen.
+     * Reports duplicate keys in a map of variables. As in Ansible, the last one wins, but a duplicate connection
+     * variable makes the host unusable until it is resolved.
      */
     void repeats(Value variables, Problems mistakes, Problems faults) {
         if (repeated.isEmpty() || !(variables instanceof Mapping map)) {
@@ -289,7 +292,7 @@ final class Draft {
             if (twice != null && Variables.decides(name)) {
                 faults.add(entry.where(), twice);
             } else if (twice != null) {
-                notices.add(entry.where() + ": " + Clean.line(twice, 200) + "; the last one counts");
+                notices.add(entry.where() + ": " + Clean.line(twice, 200) + "; using the last value");
             }
             if (name.equals(Variables.HOLDFAST)) {
                 within(entry.value(), mistakes);
@@ -312,7 +315,7 @@ final class Draft {
         }
     }
 
-    /** Lays variables over others: the later wins, except that {@code holdfast} maps merge. */
+    /** Merges variables: later values win, except that {@code holdfast} maps are merged recursively. */
     static void lay(Map<String, Value> vars, Map<String, Value> over) {
         over.forEach((name, value) -> {
             Value below = vars.get(name);
@@ -324,7 +327,7 @@ final class Draft {
         });
     }
 
-    /** The groups, in the order in which their variables are laid over each other: depth, priority, name. */
+    /** Returns the groups in variable precedence order: depth, priority, name. */
     List<String> byPrecedence() {
         Map<String, Integer> depths = new HashMap<>();
         groups.keySet().forEach(name -> depth(name, depths));
@@ -356,11 +359,11 @@ final class Draft {
         if (value instanceof Scalar scalar && scalar.text().matches("-?\\d{1,9}")) {
             return Integer.parseInt(scalar.text());
         }
-        group.mistakes.add(value.where(), PRIORITY + " must be a whole number");
+        group.mistakes.add(value.where(), PRIORITY + " must be an integer");
         return 1;
     }
 
-    /** Every group that a host is in, its groups' parents included. */
+    /** Returns all groups of a host, including their ancestors. */
     Set<String> ancestors(DraftHost host) {
         Set<String> found = new LinkedHashSet<>();
         Deque<String> open = new ArrayDeque<>(host.groups);

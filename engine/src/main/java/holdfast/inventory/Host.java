@@ -14,16 +14,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * One host of the inventory, with everything that its groups say about it merged.
+ * An inventory host, with its groups' variables merged in.
  *
- * @param groups every group that it is in, parents included, {@code all} first, the most specific last
- * @param vars the merged variables as they were written, secrets among them: never print these
- * @param access how to get in
- * @param policy what is right for this host
- * @param ansible what {@code ansible.cfg} says, where neither the inventory nor the command line does
- * @param where where it was named first
- * @param mistakes what a person has to mend before anything is done with this host
- * @param faults why nobody can get into it by what is written: it is told as such, and the others go on
+ * @param groups all its groups including ancestors, {@code all} first, the most specific last
+ * @param vars the merged raw variables, including secrets: never print these
+ * @param access the connection settings
+ * @param policy the policy for this host
+ * @param ansible the defaults from {@code ansible.cfg} for settings that the inventory and the command line leave unset
+ * @param where where the host first appears
+ * @param mistakes errors that must be fixed before this host is used
+ * @param faults reasons why its connection settings are unusable; the host is reported and the run continues
  */
 public record Host(
         String name,
@@ -43,7 +43,7 @@ public record Host(
         faults = List.copyOf(faults);
     }
 
-    /** The node to connect to; {@code login} fills in what the inventory leaves open. */
+    /** Returns the node to connect to; {@code login} supplies the settings that the inventory leaves unset. */
     public Target target(Login login) {
         return new Target(
                 name,
@@ -60,19 +60,19 @@ public record Host(
                 unusable());
     }
 
-    /** The node and what is right for it. */
+    /** Returns the node and its policy. */
     public Assignment assignment(Login login) {
         return new Assignment(target(login), policy);
     }
 
-    /** Why nobody can get in, with the places; empty where somebody can. */
+    /** Returns why the connection settings are unusable, with locations; empty if they are usable. */
     public Optional<String> unusable() {
         return faults.isEmpty()
                 ? Optional.empty()
                 : Optional.of(faults.stream().map(Problem::toString).collect(Collectors.joining("; ")));
     }
 
-    /** Never the variables: a password may be among them. */
+    /** Omits the variables, which may include a password. */
     @Override
     public String toString() {
         return "Host[" + name + "]";

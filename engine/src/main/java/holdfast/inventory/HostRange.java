@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Unfolds {@code pve[01:16].example.com}, {@code [a:c]} and {@code [01:10:2]} as Ansible does. */
+/** Expands {@code pve[01:16].example.com}, {@code [a:c]} and {@code [01:10:2]} as Ansible does. */
 final class HostRange {
 
-    /** The most hosts that one pattern may stand for. */
+    /** The maximum number of hosts that one pattern may expand to. */
     static final int MAX_HOSTS = 10_000;
 
     private static final Pattern RANGE = Pattern.compile("\\[([^\\[\\]:]*):([^\\[\\]:]*)(?::([^\\[\\]:]*))?]");
@@ -22,7 +22,7 @@ final class HostRange {
         return RANGE.matcher(pattern).find();
     }
 
-    /** The names, in order; empty with a problem added when a range makes no sense. */
+    /** Returns the names in order. For an invalid range, adds a problem and returns an empty list. */
     static List<String> expand(String pattern, Where where, Problems problems) {
         List<String> names = List.of("");
         Matcher matcher = RANGE.matcher(pattern);
@@ -31,7 +31,7 @@ final class HostRange {
             List<String> items = new ArrayList<>();
             String wrong = items(matcher, items);
             if (wrong.isEmpty() && (long) names.size() * items.size() > MAX_HOSTS) {
-                wrong = "stands for more than " + MAX_HOSTS + " hosts";
+                wrong = "expands to more than " + MAX_HOSTS + " hosts";
             }
             if (!wrong.isEmpty()) {
                 problems.add(where.right(matcher.start()), "the range " + matcher.group() + " " + wrong);
@@ -49,35 +49,35 @@ final class HostRange {
         return joined;
     }
 
-    /** Fills in the items and says what is wrong, or nothing. */
+    /** Fills in the items and returns an error message, or an empty string on success. */
     private static String items(Matcher matcher, List<String> items) {
         String first = matcher.group(1).isEmpty() ? "0" : matcher.group(1);
         String last = matcher.group(2);
         String step = matcher.group(3) == null ? "1" : matcher.group(3);
         if (last.isEmpty()) {
-            return "has no end: write [01:16]";
+            return "has no end value: use a form such as [01:16]";
         }
         if (!step.matches("[1-9]\\d{0,8}")) {
-            return "needs a step of 1 or more: write [01:16:2]";
+            return "requires a step of at least 1, as in [01:16:2]";
         }
         boolean letters = first.length() == 1 && LETTERS.contains(first);
         boolean numbers = first.matches("\\d{1,9}");
         if ((letters && !(last.length() == 1 && LETTERS.contains(last)))
                 || (numbers && !last.matches("\\d{1,9}"))
                 || !(letters || numbers)) {
-            return "must go from a number to a number or from a letter to a letter: [01:16] or [a:f]";
+            return "must use two numbers or two letters, as in [01:16] or [a:f]";
         }
         if (numbers && first.length() > 1 && first.startsWith("0") && first.length() != last.length()) {
-            return "starts with zeros, so both ends must be equally long: [01:16]";
+            return "has leading zeros, so its start and end must have the same length, as in [01:16]";
         }
         int from = letters ? LETTERS.indexOf(first) : Integer.parseInt(first);
         int to = letters ? LETTERS.indexOf(last) : Integer.parseInt(last);
         if (from > to) {
-            return "ends before it begins";
+            return "has a start value greater than its end value";
         }
         int by = Integer.parseInt(step);
         if ((to - from) / by >= MAX_HOSTS) {
-            return "stands for more than " + MAX_HOSTS + " hosts";
+            return "expands to more than " + MAX_HOSTS + " hosts";
         }
         for (long at = from; at <= to; at += by) {
             String number = Long.toString(at);

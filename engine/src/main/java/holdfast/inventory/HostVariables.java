@@ -24,11 +24,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The merged variables of one host, with templates evaluated and encrypted values opened where somebody asks for them. */
+/** The merged variables of one host. Templates are evaluated and encrypted values are decrypted on demand. */
 final class HostVariables implements Jinja.Variables {
 
-    private static final String NEEDS = "needs ";
-    private static final String CIRCLE = "is a template that needs itself: ";
+    private static final String NEEDS = "depends on ";
+    private static final String CIRCLE = "is a template with a circular reference: ";
     private static final int MAX_TEXT = 1 << 20;
     private static final int MAX_DEPTH = 100;
 
@@ -38,26 +38,37 @@ final class HostVariables implements Jinja.Variables {
     private final Vault vault;
     private final Set<String> sealed;
     private final Jinja jinja;
-    /** What is being evaluated: a variable that needs itself has no value. */
+    /** The variables being evaluated, for detecting cycles. */
     private final Set<String> open = new LinkedHashSet<>();
-    /** Each variable is evaluated once: where each one names the next one twice, it would be done without end. */
+    /**
+     * Each variable is evaluated once. Otherwise a chain in which each refers to the next twice would take exponential
+     * time.
+     */
     private final Map<String, Evaluated> known = new HashMap<>();
-    /** How much text templates may still make. */
+    /** The remaining output budget for templates. */
     private int left = MAX_TEXT;
-    /** Whether a secret went into what is being evaluated. */
+    /** Whether the value being evaluated contains a secret. */
     private boolean secret;
 
-    /** @param secret whether it may be shown to nobody */
+    /**
+     * An evaluated variable.
+     *
+     * @param secret whether it must never be displayed
+     */
     private record Evaluated(@Nullable Object value, boolean secret) {}
 
     /**
-     * What a scalar stands for.
+     * The value of a scalar.
      *
-     * @param secret whether it is encrypted, or made of what is a secret: then it may be shown to nobody
+     * @param secret whether it is encrypted or derived from a secret, and so must never be displayed
      */
     record Text(String value, boolean secret) {}
 
-    /** @param sealed the files that were encrypted */
+    /**
+     * Creates the variables of a host.
+     *
+     * @param sealed the encrypted files
+     */
     HostVariables(String host, Where where, Map<String, Value> vars, Surroundings surroundings, Set<String> sealed) {
         this.host = host;
         this.where = where;
@@ -70,20 +81,20 @@ final class HostVariables implements Jinja.Variables {
         });
     }
 
-    /** As it was written; null where it is not set or empty. */
+    /** Returns the raw value; null if it is unset or empty. */
     @Nullable
     Value written(String name) {
         Value value = vars.get(name);
         return value == null || value.isNull() ? null : value;
     }
 
-    /** Whether a value was encrypted as it was written, alone or with its file. */
+    /** Whether a value was encrypted, either individually or as part of its file. */
     static boolean isSealed(Value value, Set<String> sealed) {
         return (value instanceof Scalar scalar && scalar.kind() == Kind.VAULT)
                 || (!sealed.isEmpty() && sealed.contains(value.where().file()));
     }
 
-    /** The text of a scalar: decrypted, or evaluated. */
+    /** Returns a scalar's text, decrypted or evaluated. */
     Text text(Scalar scalar) throws NotOpened {
         secret = false;
         String text = opened(scalar);
@@ -98,7 +109,7 @@ final class HostVariables implements Jinja.Variables {
             return vault.open(text).reveal();
         }
         if (text.startsWith("ENC[") && text.endsWith("]")) {
-            throw new NotOpened("is encrypted with SOPS, which is not opened here: write it in plain text");
+            throw new NotOpened("is encrypted with SOPS, which is not supported: use a plain-text value");
         }
         if (scalar.kind() != Kind.STRING || !Jinja.isTemplate(text)) {
             return text;
@@ -110,7 +121,8 @@ final class HostVariables implements Jinja.Variables {
         } catch (NotOpened e) {
             // The reason quotes the template.
             throw encrypted
-                    ? new NotOpened("is a template that only Ansible can evaluate; it is encrypted and not shown")
+                    ? new NotOpened(
+                            "is a template that only Ansible can evaluate; details are hidden because it is encrypted")
                     : e;
         }
     }
@@ -135,7 +147,7 @@ final class HostVariables implements Jinja.Variables {
 
     private @Nullable Object evaluated(String name, Value value) throws NotOpened {
         if (open.size() == MAX_DEPTH) {
-            throw new NotOpened("is a template that needs more than %d others, one for the other".formatted(MAX_DEPTH));
+            throw new NotOpened("is a template with more than %d levels of variable references".formatted(MAX_DEPTH));
         }
         if (!open.add(name)) {
             throw new NotOpened(CIRCLE + String.join(" → ", open) + " → " + name);
@@ -143,7 +155,7 @@ final class HostVariables implements Jinja.Variables {
         try {
             return plain(value);
         } catch (NotOpened e) {
-            // The place that is told is the template's, and the trouble may lie in another file.
+            // The reported location is the template's, but the cause may be in another file.
             throw e.why().startsWith(NEEDS) || e.why().startsWith(CIRCLE)
                     ? e
                     : new NotOpened("%s%s (%s), which %s".formatted(NEEDS, name, value.where(), e.why()));
@@ -152,7 +164,7 @@ final class HostVariables implements Jinja.Variables {
         }
     }
 
-    /** The few variables that Ansible sets itself and that say where a host or a file is; the others are missed. */
+    /** Returns the few magic variables that identify a host or file; other magic variables are unsupported. */
     private Object ofAnsible(String name) throws NotOpened {
         return switch (name) {
             case "inventory_hostname", "ansible_host" -> host;
@@ -162,8 +174,9 @@ final class HostVariables implements Jinja.Variables {
                 file().map(Path::getParent).<Object>map(Path::toString).orElseGet(() -> Jinja.undefined(name));
             default -> {
                 if (SpecialVariables.isOfRun(name)) {
-                    // With Ansible it has a value: a default would silently lead to another machine.
-                    throw new NotOpened("%s%s, which only Ansible has".formatted(NEEDS, name));
+                    // Ansible defines this variable, so falling back to a default could silently select another
+                    // machine.
+                    throw new NotOpened("%s%s, which is only defined when Ansible runs".formatted(NEEDS, name));
                 }
                 yield Jinja.undefined(name);
             }
@@ -172,7 +185,7 @@ final class HostVariables implements Jinja.Variables {
 
     private Optional<Path> file() {
         try {
-            // A program's answer has the place "PROGRAM --list".
+            // The location of a program's output is "PROGRAM --list".
             String file = where.file().replaceFirst(" --list$", "");
             return Optional.of(Path.of(file).toAbsolutePath()).filter(Files::exists);
         } catch (InvalidPathException e) {

@@ -28,7 +28,7 @@ final class IniInventory {
     private final String file;
     private final Draft draft;
     private final Problems problems;
-    /** What may stand before the group that it names. */
+    /** Deferred actions for lines that may precede the group they refer to. */
     private final List<Runnable> later = new ArrayList<>();
 
     private IniInventory(String file, Draft draft, Problems problems) {
@@ -37,7 +37,11 @@ final class IniInventory {
         this.problems = problems;
     }
 
-    /** @param problems told what is wrong with its lines; what is wrong with a name is told to the draft */
+    /**
+     * Reads a file into the draft.
+     *
+     * @param problems receives syntax errors; invalid names are reported to the draft
+     */
     static void read(String file, String text, Draft draft, Problems problems) {
         new IniInventory(file, draft, problems).lines(text);
     }
@@ -68,7 +72,8 @@ final class IniInventory {
                     default -> {
                         problems.add(
                                 where,
-                                "[" + group + ":" + state + "] is not a section: it can be [" + group + "], [" + group
+                                "[" + group + ":" + state + "] is not a valid section: expected [" + group + "], ["
+                                        + group
                                         + ":children] or [" + group + ":vars]"
                                         + Problems.hint(state, List.of("hosts", "children", "vars")));
                         state = "skip";
@@ -77,7 +82,9 @@ final class IniInventory {
                 continue;
             }
             if (line.startsWith("[") && line.endsWith("]") && !HostRange.isRange(line)) {
-                problems.add(where, "\"" + Clean.line(line, 80) + "\" is not a section: write [group] or [group:vars]");
+                problems.add(
+                        where,
+                        "\"" + Clean.line(line, 80) + "\" is not a valid section header: use [group] or [group:vars]");
                 state = "skip";
                 continue;
             }
@@ -95,8 +102,8 @@ final class IniInventory {
             if (!draft.groups.containsKey(name)) {
                 problems.add(
                         where,
-                        "there is no group " + Clean.line(name, 80) + Problems.hint(name, draft.groups.keySet())
-                                + "; a group begins with [" + Clean.line(name, 80) + "]");
+                        "undefined group " + Clean.line(name, 80) + Problems.hint(name, draft.groups.keySet())
+                                + "; define it with [" + Clean.line(name, 80) + "]");
             }
         });
         later.forEach(Runnable::run);
@@ -106,7 +113,7 @@ final class IniInventory {
         List<Words.Word> words = words(line, where);
         if (words.size() != 1) {
             if (!words.isEmpty()) {
-                problems.add(where, "under [" + group + ":children] each line is the name of one group");
+                problems.add(where, "each line under [" + group + ":children] must be a single group name");
             }
             return;
         }
@@ -130,7 +137,7 @@ final class IniInventory {
             if (equals < 1) {
                 problems.add(
                         where.right(word.column()),
-                        "after the host's name comes key=value, not \"" + Clean.line(word.text(), 80) + "\"");
+                        "expected key=value after the host name, got \"" + Clean.line(word.text(), 80) + "\"");
             } else {
                 vars.put(
                         word.text().substring(0, equals),
@@ -142,14 +149,14 @@ final class IniInventory {
         String pattern = words.getFirst().text();
         boolean range = HostRange.isRange(pattern);
         for (String name : draft.hosts(pattern, group, vars, where)) {
-            // One line for a range and one for what is special about a member of it is the custom.
+            // It is common to list a range and then one of its hosts again with specific settings.
             Listed earlier = listed.putIfAbsent((range ? "range " : "") + name, new Listed(where, vars));
             if (earlier != null) {
                 Problems told =
                         earlier.agreesWith(vars) ? draft.doubts : Objects.requireNonNull(draft.hosts.get(name)).faults;
                 told.add(
                         where,
-                        "the host " + name + " stands in the group " + group + " twice: first on line "
+                        "host " + name + " is listed in group " + group + " twice, first on line "
                                 + earlier.where.line());
             }
         }
@@ -158,7 +165,7 @@ final class IniInventory {
     /** A host's line in a group. */
     private record Listed(Where where, Map<String, Value> vars) {
 
-        /** Whether another line leaves open neither who is contacted nor how. */
+        /** Whether another line has no conflicting connection settings. */
         boolean agreesWith(Map<String, Value> others) {
             return vars.keySet().stream()
                     .filter(Variables::decides)
@@ -180,7 +187,7 @@ final class IniInventory {
     private void variable(String line, String group, Where where) {
         int equals = line.indexOf('=');
         if (equals < 1) {
-            problems.add(where, "under [" + group + ":vars] each line is key=value");
+            problems.add(where, "each line under [" + group + ":vars] must be key=value");
             return;
         }
         if (!draft.groups.containsKey(group)) {
@@ -193,7 +200,7 @@ final class IniInventory {
                 Map.of(line.substring(0, equals).strip(), value(where.right(column), raw.strip())));
     }
 
-    /** Ansible takes a value for a Python literal if it is one, and for text otherwise. */
+    /** Like Ansible, parses a value as a Python literal if possible, and as a string otherwise. */
     static Value value(Where where, String text) {
         Optional<String> quoted = quoted(text);
         if (quoted.isPresent()) {
@@ -220,7 +227,7 @@ final class IniInventory {
         return new Scalar(where, text, Kind.STRING);
     }
 
-    /** The inside of a quoted text that fills the value, but for a comment. */
+    /** Returns the content of a quoted string that makes up the entire value, apart from a comment. */
     private static Optional<String> quoted(String text) {
         char quote = text.isEmpty() ? ' ' : text.charAt(0);
         if (quote != '\'' && quote != '"') {

@@ -29,14 +29,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The hosts that the user may want to look at, in the order in which the sources name them. */
+/** The hosts that the user can select, in source order. */
 public final class Inventory {
 
     /**
-     * A group: what it holds directly, and its children.
+     * A group with its direct hosts and children.
      *
-     * @param hosts names, in the order in which the sources put them into this group: what {@code web[0]} counts
-     * @param children names, in the order of the sources
+     * @param hosts the names, in the order in which they were added to this group, as indexed by {@code web[0]}
+     * @param children the names, in source order
      */
     public record Group(String name, List<String> hosts, List<String> children) {
         public Group {
@@ -48,11 +48,11 @@ public final class Inventory {
     private final Map<String, Host> hosts;
     private final Map<String, Group> groups;
     private final List<String> notices;
-    /** What has to be mended in a group, or else its hosts are not what its author meant. */
+    /** Errors by group. Until they are fixed, the group's hosts may not be the intended ones. */
     private final Map<String, List<Problem>> mistakes;
-    /** What is passed over, unless somebody wants to know of everything. */
+    /** Problems that are reported only in strict mode. */
     private final List<Problem> doubts;
-    /** The files whose values are shown to nobody. */
+    /** The encrypted files, whose values must never be displayed. */
     private final Set<String> sealed;
 
     private Inventory(
@@ -71,13 +71,13 @@ public final class Inventory {
     }
 
     /**
-     * Reads everything that {@code -i}, {@code -e} and {@code --policy} name.
+     * Reads everything that {@code -i}, {@code -e} and {@code --policy} specify.
      *
      * @param sources files, directories, programs, or lists such as {@code pve1,pve2,}; later ones win
-     * @param extraVars {@code key=value}, a map, or {@code @FILE}; they win over every other variable
+     * @param extraVars {@code key=value}, a map, or {@code @FILE}; they override all other variables
      * @param policyFiles merged over the profile that they name, later ones over earlier ones
-     * @throws holdfast.problem.ProblemsException with every mistake that concerns all hosts; what concerns some only is
-     *     told when they are selected
+     * @throws holdfast.problem.ProblemsException with every error that affects all hosts; errors that affect only some
+     *     are reported when those are selected
      */
     public static Inventory load(
             List<String> sources, List<String> extraVars, List<Path> policyFiles, Surroundings surroundings) {
@@ -88,7 +88,7 @@ public final class Inventory {
         draft.ignored = surroundings.ansible()::ignores;
         if (surroundings.ansible().mergesHashes()) {
             draft.notices.add(
-                    "hash_behaviour = merge in %s is not supported: a later map replaces an earlier one, so check the addresses and users with 'holdfast inventory list'"
+                    "hash_behaviour = merge in %s is not supported, so later maps replace earlier ones; check the addresses and users with: holdfast inventory list"
                             .formatted(Clean.line(surroundings.ansible().source())));
         }
         Sources reader = new Sources(draft, policies);
@@ -96,13 +96,15 @@ public final class Inventory {
         reader.checkPolicies();
         Inventory inventory = build(draft, reader.extra(extraVars), policies, surroundings);
         if (sources.isEmpty()) {
-            problems.add(Where.in("--inventory"), "no inventory is given: -i names a file, a directory or a list");
+            problems.add(
+                    Where.in("--inventory"), "no inventory specified: use -i with a file, a directory or a host list");
         } else if (inventory.hosts.isEmpty() && problems.isEmpty() && inventory.mistakes.isEmpty()) {
             problems.add(
-                    Where.in(String.join(" ", sources)), "the inventory is empty: name at least one host under hosts:");
+                    Where.in(String.join(" ", sources)),
+                    "the inventory is empty: add at least one host under \"hosts:\"");
         }
         if (!problems.isEmpty()) {
-            // It has to be mended anyway: all that is wrong is told at once.
+            // Loading fails anyway, so report all errors at once.
             inventory.mistakes.values().forEach(found -> found.forEach(problems::add));
             inventory.hosts.values().forEach(host -> host.mistakes().forEach(problems::add));
         }
@@ -110,12 +112,12 @@ public final class Inventory {
         return inventory;
     }
 
-    /** As {@link #load(List, List, List, Surroundings)}, where nothing else says how to get in. */
+    /** Like {@link #load(List, List, List, Surroundings)}, without an Ansible configuration. */
     public static Inventory load(List<String> sources, List<String> extraVars, List<Path> policyFiles) {
         return load(sources, extraVars, policyFiles, Surroundings.ofThisProcess());
     }
 
-    /** As {@link #load(List, List, List)}, with the baseline policy. */
+    /** Like {@link #load(List, List, List)}, with the baseline policy. */
     public static Inventory load(List<String> sources) {
         return load(sources, List.of(), List.of());
     }
@@ -158,9 +160,9 @@ public final class Inventory {
                 groups.put(name, new Group(name, List.copyOf(group.hosts), List.copyOf(group.children))));
         draft.hosts.keySet().stream()
                 .filter(draft.groups::containsKey)
-                .forEach(name -> draft.notices.add(name + " is the name of a host and of a group"));
+                .forEach(name -> draft.notices.add(name + " is used as both a host name and a group name"));
         rivals.forEach((names, host) -> draft.notices.add(
-                "%s say different things, first for %s: the first one counts here, the second one with Ansible; remove one"
+                "%s have different values (first seen for host %s): holdfast uses the former and Ansible the latter; remove one of them"
                         .formatted(names, host)));
         Map<String, List<Problem>> mistakes = new LinkedHashMap<>();
         draft.groups.forEach((name, group) -> {
@@ -177,7 +179,10 @@ public final class Inventory {
                 draft.sealed);
     }
 
-    /** Ansible's order: what the sources say of groups, then group_vars; what they say of the host, then host_vars. */
+    /**
+     * Merges in Ansible's order: group variables from the sources, group_vars, host variables from the sources,
+     * host_vars.
+     */
     private static Map<String, Value> merged(
             Draft draft, List<String> groups, DraftHost host, Map<String, Value> extra) {
         Map<String, Value> vars = new LinkedHashMap<>();
@@ -191,7 +196,7 @@ public final class Inventory {
         return vars;
     }
 
-    /** Whether a value was encrypted as it was written. */
+    /** Whether a value was encrypted in its source. */
     boolean isSealed(Value value) {
         return HostVariables.isSealed(value, sealed);
     }
@@ -210,12 +215,12 @@ public final class Inventory {
         return java.util.Collections.unmodifiableMap(groups);
     }
 
-    /** What the user should know, though it is no mistake: safe to print. */
+    /** Warnings for the user; safe to print. */
     public List<String> notices() {
         return notices(hosts());
     }
 
-    /** The same, as far as it concerns these hosts. */
+    /** The warnings that concern these hosts. */
     public List<String> notices(List<Host> selected) {
         Set<String> ignored = new TreeSet<>();
         selected.forEach(host ->
@@ -228,9 +233,9 @@ public final class Inventory {
     }
 
     /**
-     * All hosts.
+     * Returns all hosts.
      *
-     * @throws holdfast.problem.ProblemsException with what a person has to mend before anything is done with them
+     * @throws holdfast.problem.ProblemsException with the errors that must be fixed before they are used
      */
     public List<Host> select() {
         Problems problems = new Problems();
@@ -241,9 +246,9 @@ public final class Inventory {
     }
 
     /**
-     * The same inventory, where every host of it can be used.
+     * Returns this inventory if every host in it is usable.
      *
-     * @throws holdfast.problem.ProblemsException with everything that is wrong anywhere, selected or not
+     * @throws holdfast.problem.ProblemsException with all problems, regardless of selection
      */
     public Inventory strict() {
         Problems problems = new Problems();
@@ -258,10 +263,10 @@ public final class Inventory {
     }
 
     /**
-     * The hosts that a pattern such as {@code prod:&eu:!canary} names, in inventory order.
+     * Returns the hosts that match a pattern such as {@code prod:&eu:!canary}, in inventory order.
      *
-     * @throws holdfast.problem.ProblemsException when a part of the pattern, or all of it, names nothing, and with what a
-     *     person has to mend before anything is done with these hosts
+     * @throws holdfast.problem.ProblemsException if the pattern or any part of it matches nothing, or these hosts have
+     *     errors that must be fixed before they are used
      */
     public List<Host> select(String pattern) {
         Problems problems = new Problems();
@@ -277,12 +282,12 @@ public final class Inventory {
         Patterns patterns = new Patterns(List.copyOf(hosts.keySet()), members(), where, problems);
         Set<String> selected = patterns.select(terms);
         if (problems.isEmpty() && (terms.isEmpty() || selected.isEmpty())) {
-            problems.add(where, "the pattern \"" + pattern + "\" selects no host");
+            problems.add(where, "the pattern \"" + pattern + "\" matches no hosts");
         }
         List<Host> chosen = hosts.values().stream()
                 .filter(host -> selected.contains(host.name()))
                 .toList();
-        // A mistake in a group can hide hosts that were meant, or some that were to be left out.
+        // An error in a group can hide hosts that should be included or excluded.
         Set<String> concerned = mistakes.isEmpty() ? new HashSet<>() : within(patterns.groups(terms));
         chosen.forEach(host -> {
             host.mistakes().forEach(problems::add);
@@ -297,7 +302,7 @@ public final class Inventory {
         return chosen;
     }
 
-    /** These groups and all below them. */
+    /** Returns these groups and their descendants. */
     private Set<String> within(Set<String> names) {
         Set<String> found = new HashSet<>(names);
         Deque<String> open = new ArrayDeque<>(names);
@@ -318,15 +323,15 @@ public final class Inventory {
                 .flatMap(line -> Patterns.split(line).stream())
                 .toList();
         if (text.isPresent() && terms.isEmpty()) {
-            // Beside "!canary" it would otherwise mean all the others.
-            problems.add(Where.in(file.toString()), "names no host: write one on each line, or leave the file out");
+            // Combined with "!canary", an empty file would otherwise select all other hosts.
+            problems.add(Where.in(file.toString()), "the file lists no hosts: add one host per line, or omit the file");
         }
         return terms;
     }
 
     /**
-     * Each group's hosts as Ansible counts them for {@code web[0]}: its own first, then those of its children, level by
-     * level (inventory/group.py, get_hosts).
+     * Returns each group's hosts in the order that Ansible uses for {@code web[0]}: its own first, then those of its
+     * children, level by level (inventory/group.py, get_hosts).
      */
     private Map<String, List<String>> members() {
         Map<String, List<String>> members = new LinkedHashMap<>();
@@ -344,14 +349,14 @@ public final class Inventory {
         return members;
     }
 
-    /** What a report keeps of the policies of these hosts: SHA-256 in hex. */
+    /** Returns the digest of these hosts' policies for reports: SHA-256 in hex. */
     public static String policyDigest(List<Host> hosts) {
         Map<String, Policy> policies = new LinkedHashMap<>();
         hosts.forEach(host -> policies.put(host.name(), host.policy()));
         return Policies.digest(policies);
     }
 
-    /** The answer that Ansible expects of a dynamic inventory to {@code --list}; secrets are left out. */
+    /** Returns the output that Ansible expects from a dynamic inventory's {@code --list}, without secrets. */
     public String toAnsibleJson() {
         return InventoryView.json(this);
     }

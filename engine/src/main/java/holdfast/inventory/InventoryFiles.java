@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
-/** Reads inventory files of every kind, and what is one among the files of a directory. */
+/** Reads inventory files in all formats, and finds the inventories among a directory's files. */
 final class InventoryFiles {
 
     private static final Pattern SSH_BLOCK = Pattern.compile("(?i)(?:Host|Match|Include)[ \\t][^=]*");
@@ -46,25 +46,24 @@ final class InventoryFiles {
         this.problems = draft.problems;
     }
 
-    /** Reads a file that the user names. */
+    /** Reads a file specified by the user. */
     void file(Path file) {
         file(file, false);
     }
 
-    /** Reads a directory that the user names. */
+    /** Reads a directory specified by the user. */
     void directory(Path directory) {
         directory(directory, 0);
     }
 
     /**
-     * Reads what is an inventory among a directory's files, as Ansible does, and says of each other one that it is left
-     * out.
+     * Reads the inventories in a directory, as Ansible does, and warns about each skipped file.
      *
-     * @return whether there was any
+     * @return whether there was any inventory
      */
     private boolean directory(Path directory, int depth) {
         if (depth > MAX_DEPTH) {
-            draft.notices.add(Clean.line(directory.toString()) + " is not read: it lies too deep");
+            draft.notices.add(Clean.line(directory.toString()) + " was skipped: the directory is nested too deeply");
             return false;
         }
         Map<Path, String> unrelated = new LinkedHashMap<>();
@@ -86,12 +85,12 @@ final class InventoryFiles {
         }
         if (!any && depth == 0) {
             unrelated.forEach((file, why) -> problems.add(
-                    Where.in(file.toString()), "no inventory: " + why + "; nothing in this directory is one"));
+                    Where.in(file.toString()), "not an inventory: " + why + "; this directory contains no inventory"));
         } else if (!any && unrelated.size() > 1) {
-            draft.notices.add("nothing in %s is an inventory: %d files are not read"
+            draft.notices.add("no inventory found in %s: skipped %d files"
                     .formatted(Clean.line(directory.toString()), unrelated.size()));
         } else {
-            unrelated.forEach((file, why) -> draft.notices.add("%s is no inventory and not read: %s"
+            unrelated.forEach((file, why) -> draft.notices.add("skipped %s, which is not an inventory: %s"
                     .formatted(Clean.line(file.toString()), Clean.line(why, 300))));
         }
         return any;
@@ -102,10 +101,10 @@ final class InventoryFiles {
     }
 
     /**
-     * The entries of a directory, sorted by name; none where there are too many.
+     * Returns a directory's entries sorted by name; empty if there are too many.
      *
-     * @param unreadable told why the directory cannot be listed
-     * @param tooMany told that it has too many files
+     * @param unreadable receives the error if the directory cannot be listed
+     * @param tooMany receives the error if it has too many files
      */
     static List<Path> list(Path directory, Problems unreadable, Problems tooMany) {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
@@ -114,12 +113,12 @@ final class InventoryFiles {
                     .sorted()
                     .collect(Collectors.toList());
             if (found.size() > MAX_FILES) {
-                tooMany.add(Where.in(directory.toString()), "more than " + MAX_FILES + " files");
+                tooMany.add(Where.in(directory.toString()), "the directory contains more than " + MAX_FILES + " files");
                 return List.of();
             }
             return found;
         } catch (IOException e) {
-            unreadable.add(Where.in(directory.toString()), "cannot be listed: " + e.getMessage());
+            unreadable.add(Where.in(directory.toString()), "cannot list the directory: " + e.getMessage());
             return List.of();
         }
     }
@@ -131,8 +130,9 @@ final class InventoryFiles {
     /**
      * Reads one file.
      *
-     * @param listed whether it was found in a directory, and not named by the user
-     * @return why it is no inventory at all; only for a listed one, since a named one is meant as one
+     * @param listed whether it was found in a directory rather than specified by the user
+     * @return why it is not an inventory; only for a listed file, since an explicitly specified one is meant to be an
+     *     inventory
      */
     private Optional<String> file(Path file, boolean listed) {
         String name = file.toString();
@@ -146,29 +146,29 @@ final class InventoryFiles {
         }
         String text = read.get();
         if (PRIVATE_KEY.matcher(text).lookingAt()) {
-            // ssh's -i names a key.
-            found.add(Where.in(name), "is a private key, and -i names an inventory; a key is named with --private-key");
+            // For ssh, -i specifies a key.
+            found.add(Where.in(name), "this is a private key, but -i expects an inventory: use --private-key for keys");
             return refused(found, listed);
         }
         if (isSshConfiguration(text)) {
-            found.add(Where.in(name), "is a configuration of ssh, and -i names an inventory; it is named with -F");
+            found.add(Where.in(name), "this is an SSH configuration file, but -i expects an inventory: use -F instead");
             return refused(found, listed);
         }
         if (Vault.isSealed(text)) {
             try {
                 text = draft.open(name, text);
             } catch (NotOpened e) {
-                found.add(Where.in(name), e.why());
+                found.add(Where.in(name), "the file " + e.why());
                 return refused(found, listed);
             }
         }
         if (text.startsWith("#!")) {
-            found.add(new Where(name, 1, 1), "this is a program, but not executable: chmod +x it");
+            found.add(new Where(name, 1, 1), "this script is not executable: run chmod +x on it");
             return refused(found, listed && !Unrelated.isInventoryProgram(text));
         }
         String extension = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
         if (extension.equals("toml")) {
-            found.add(Where.in(name), "TOML inventories are not read: write YAML or INI");
+            found.add(Where.in(name), "TOML inventories are not supported: use YAML or INI");
             return refused(found, listed && !TOML_HOSTS.matcher(text).find());
         }
         boolean json = extension.equals("json");
@@ -187,9 +187,9 @@ final class InventoryFiles {
         if (unrelated.isEmpty()) {
             ini(name, text);
             if (listed && extension.equals("ini")) {
-                draft.notices.add(Clean.line(name)
-                        + " is read, as Ansible does since ansible-core 2.19; before, it ignores .ini files in"
-                        + " directories");
+                draft.notices.add(
+                        Clean.line(name)
+                                + " was read, as in ansible-core 2.19 and later; older Ansible versions ignore .ini files in inventory directories");
             }
         }
         return unrelated;
@@ -211,7 +211,7 @@ final class InventoryFiles {
         problems.addAll(found);
     }
 
-    /** Tells what is wrong with a file, or gives it back as the reason why the file is none. */
+    /** Reports a file's errors or, for an unrelated file, returns the first as the reason for skipping it. */
     private Optional<String> refused(Problems found, boolean unrelated) {
         if (unrelated) {
             return found.list().stream().findFirst().map(Unrelated::told);
@@ -225,7 +225,7 @@ final class InventoryFiles {
         if (!draft.trusted) {
             found.add(
                     Where.in(file.toString()),
-                    "this is a program, and a holdfast.yml that is not trusted may run none: name it with -i, or trust the directory in config.yml");
+                    "an untrusted holdfast.yml cannot run this inventory script: specify it with -i, or trust the directory in config.yml");
             return refused(found, false);
         }
         Optional<Value> answer = InventoryProgram.list(file, found);
@@ -249,7 +249,7 @@ final class InventoryFiles {
                         .isPresent();
     }
 
-    /** The first line that says anything begins a block, or reads another file. */
+    /** Whether the first significant line starts a block or includes another file. */
     private static boolean isSshConfiguration(String text) {
         return text.lines()
                 .map(String::strip)

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
-/** Runs an executable inventory: bounded in time and size, its complaints shown when it fails. */
+/** Runs an executable inventory with time and size limits, and shows its error output if it fails. */
 final class InventoryProgram {
 
     private static final int MAX_OUTPUT = 16 << 20;
@@ -35,9 +35,9 @@ final class InventoryProgram {
         this.problems = problems;
     }
 
-    /** Whether a file can be run and begins as a script or an ELF program does. */
+    /** Whether a file is executable and starts like a script or an ELF binary. */
     static boolean isProgram(Path file) {
-        // Who opens a named pipe waits for its other end.
+        // Opening a named pipe would block.
         if (!Files.isRegularFile(file) || !Files.isExecutable(file)) {
             return false;
         }
@@ -49,7 +49,7 @@ final class InventoryProgram {
         }
     }
 
-    /** Whether a program that fails speaks of what an inventory program is asked: then hosts may be missing. */
+    /** Whether a failing program looks like an inventory script, in which case hosts may be missing. */
     static boolean isMeant(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             return Unrelated.isInventoryProgram(new String(in.readNBytes(MAX_OUTPUT), StandardCharsets.ISO_8859_1));
@@ -58,12 +58,12 @@ final class InventoryProgram {
         }
     }
 
-    /** The answer to {@code --list}, or empty with a problem added. */
+    /** Returns the output of {@code --list}. On failure, adds a problem and returns empty. */
     static Optional<Value> list(Path program, Problems problems) {
         return new InventoryProgram(program, problems).ask(System.nanoTime() + LIMIT.toNanos(), "--list");
     }
 
-    /** Takes over an answer to {@code --list}, and asks for each host whose variables are not in it. */
+    /** Adds the output of {@code --list} to the draft, and queries each host whose variables it does not contain. */
     static void read(Path program, Value answer, Draft draft) {
         new InventoryProgram(program, draft.problems).read(answer, draft);
     }
@@ -77,7 +77,7 @@ final class InventoryProgram {
             }
             Optional.ofNullable(draft.hosts.get(host))
                     .ifPresent(known -> Draft.lay(
-                            known.vars, YamlInventory.variables(vars.get(), "answer to --host " + host, problems)));
+                            known.vars, YamlInventory.variables(vars.get(), "output of --host " + host, problems)));
         }
     }
 
@@ -85,7 +85,7 @@ final class InventoryProgram {
         String command = program + " " + String.join(" ", arguments);
         return run(deadline, command, arguments)
                 .flatMap(text -> text.isBlank() && arguments.length > 1
-                        // As Ansible takes it: a host without variables.
+                        // As in Ansible, this means a host without variables.
                         ? Optional.of(new Value.Scalar(Where.in(command), "", Value.Kind.NULL))
                         : Json.read(command, text, problems));
     }
@@ -99,7 +99,7 @@ final class InventoryProgram {
             Duration left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
             Subprocess.Result result = Subprocess.run(builder, left, MAX_OUTPUT, MAX_COMPLAINT);
             if (result.output().length > MAX_OUTPUT) {
-                problems.add(where, "answers with more than " + MAX_OUTPUT + " bytes");
+                problems.add(where, "the output exceeds " + MAX_OUTPUT + " bytes");
                 return Optional.empty();
             }
             if (result.exitStatus() != 0) {
@@ -111,9 +111,12 @@ final class InventoryProgram {
             }
             return TextFile.decode(result.output(), command, problems);
         } catch (TimeoutException e) {
-            problems.add(where, "did not answer within " + LIMIT.toSeconds() + " s");
+            problems.add(where, "the inventory script timed out after " + LIMIT.toSeconds() + " s");
         } catch (IOException e) {
-            problems.add(where, "cannot be started: " + interpreter().orElseGet(() -> String.valueOf(e.getMessage())));
+            problems.add(
+                    where,
+                    "cannot start the inventory script: "
+                            + interpreter().orElseGet(() -> String.valueOf(e.getMessage())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             problems.add(where, "interrupted");
@@ -121,7 +124,7 @@ final class InventoryProgram {
         return Optional.empty();
     }
 
-    /** What is wrong with the line that names the program's interpreter: the system only says that there is no such file. */
+    /** Diagnoses the shebang line, since the system only reports that there is no such file. */
     private Optional<String> interpreter() {
         String first;
         try (InputStream in = Files.newInputStream(program)) {
@@ -133,18 +136,18 @@ final class InventoryProgram {
             return Optional.empty();
         }
         if (first.endsWith("\r")) {
-            return Optional.of("its lines end with CR LF (saved on Windows?): save it with LF");
+            return Optional.of("the script has Windows (CRLF) line endings: convert them to LF");
         }
         String path = first.substring(2).strip().split("\\s", 2)[0];
         return path.startsWith("/") && !Files.exists(Path.of(path))
-                ? Optional.of("its first line names %s, and there is no such program here".formatted(path))
+                ? Optional.of("the interpreter %s in its first line does not exist".formatted(path))
                 : Optional.empty();
     }
 
     private static String said(byte[] complaint) {
         String text = new String(complaint, StandardCharsets.UTF_8).strip();
         return text.isEmpty()
-                ? "it said nothing on stderr"
+                ? "no error output"
                 : Clean.line(text.substring(Math.max(0, text.length() - 600)).replace('\n', ' '));
     }
 }

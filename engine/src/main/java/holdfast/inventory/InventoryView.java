@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The inventory as Ansible writes it. */
+/** Renders the inventory in Ansible's output formats. */
 final class InventoryView {
 
     private static final JsonMapper MAPPER =
@@ -44,7 +44,7 @@ final class InventoryView {
         root.put("_meta", Map.of("hostvars", hostvars));
         inventory.groups().forEach((name, group) -> {
             Map<String, Object> parts = new LinkedHashMap<>();
-            // A group without any of its keys would be taken for a host (ansible, plugins/inventory/script.py).
+            // A group without any of these keys would be treated as a host (ansible, plugins/inventory/script.py).
             if (!group.hosts().isEmpty() || group.children().isEmpty()) {
                 parts.put("hosts", group.hosts());
             }
@@ -103,7 +103,7 @@ final class InventoryView {
         String text = scalar.text();
         return switch (scalar.kind()) {
             case STRING -> text;
-            // As ansible-inventory writes it: else Ansible would evaluate what its author forbade to.
+            // As ansible-inventory writes it; otherwise Ansible would evaluate a value marked as unsafe.
             case UNSAFE -> Jinja.isTemplate(text) ? Map.of("__ansible_unsafe", text) : text;
             case VAULT, NULL -> null;
             case BOOL -> List.of("true", "yes", "on", "y").contains(text.toLowerCase(Locale.ROOT));

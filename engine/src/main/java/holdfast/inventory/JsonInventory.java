@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** Reads what an executable inventory answers to {@code --list}. */
+/** Parses the {@code --list} output of an executable inventory. */
 final class JsonInventory {
 
     private static final String META = "_meta";
@@ -22,7 +22,7 @@ final class JsonInventory {
 
     private final Draft draft;
     private final Problems problems;
-    /** Those of this answer. */
+    /** The hosts in this output. */
     private final Set<String> hosts = new LinkedHashSet<>();
 
     private JsonInventory(Draft draft) {
@@ -30,14 +30,18 @@ final class JsonInventory {
         this.problems = draft.problems;
     }
 
-    /** @return the hosts whose variables the answer does not hold: each has to be asked for */
+    /**
+     * Reads the output into the draft.
+     *
+     * @return the hosts whose variables are not included and must be queried individually
+     */
     static Set<String> read(Value document, Draft draft) {
         return new JsonInventory(draft).document(document);
     }
 
     private Set<String> document(Value document) {
         if (!(document instanceof Mapping top)) {
-            problems.add(document.where(), "the answer to --list is a map of groups, not " + document.what());
+            problems.add(document.where(), "the output of --list must be a map of groups, not " + document.what());
             return Set.of();
         }
         top.entries().forEach((name, entry) -> {
@@ -54,12 +58,13 @@ final class JsonInventory {
         if (!(hostvars.get() instanceof Mapping byHost)) {
             problems.add(
                     hostvars.get().where(),
-                    "_meta.hostvars is a map by host, not " + hostvars.get().what());
+                    "_meta.hostvars must be a map keyed by host, not "
+                            + hostvars.get().what());
             return Set.of();
         }
         byHost.entries().forEach((host, entry) -> {
-            Map<String, Value> vars = YamlInventory.variables(entry.value(), "variables of the host " + host, problems);
-            // As with Ansible, a host that is in no group of the answer is not a host.
+            Map<String, Value> vars = YamlInventory.variables(entry.value(), "variables of host " + host, problems);
+            // As in Ansible, ignore hosts that are in no group of the output.
             Draft.DraftHost known = hosts.contains(host) ? draft.hosts.get(host) : null;
             if (known != null) {
                 Draft.lay(known.vars, vars);
@@ -88,21 +93,21 @@ final class JsonInventory {
                         case "vars" ->
                             Draft.lay(
                                     draft.find(name).vars,
-                                    YamlInventory.variables(part.value(), "vars of the group " + name, problems));
+                                    YamlInventory.variables(part.value(), "vars of group " + name, problems));
                         default ->
                             problems.add(
                                     part.where(),
-                                    "\"" + key + "\" is not part of a group: it can be hosts, children or vars"
+                                    "\"" + key + "\" is not a valid group key: expected hosts, children or vars"
                                             + Problems.hint(key, KEYS));
                     }
                 });
             case Scalar scalar ->
                 problems.add(
-                        scalar.where(), "the group " + name + " is a map or a list of hosts, not " + scalar.what());
+                        scalar.where(), "group " + name + " must be a map or a list of hosts, not " + scalar.what());
         }
     }
 
-    /** The short form of a group of one host that bears its name: nothing but variables. */
+    /** Whether this is the short form for a single host named like the group: a map with only variables. */
     private static boolean isHost(Mapping map) {
         return !map.entries().isEmpty()
                 && map.entries().keySet().stream()
@@ -119,18 +124,18 @@ final class JsonInventory {
 
     private void each(Value list, String what, BiConsumer<String, Value> action) {
         if (list.isNull()) {
-            // As a program in Go writes an empty list.
+            // Go programs write an empty list as null.
             return;
         }
         if (!(list instanceof Sequence sequence)) {
-            problems.add(list.where(), what + " is a list of names, not " + list.what());
+            problems.add(list.where(), what + " must be a list of names, not " + list.what());
             return;
         }
         for (Value item : sequence.items()) {
             if (item instanceof Scalar scalar && !scalar.isNull()) {
                 action.accept(scalar.text(), item);
             } else {
-                problems.add(item.where(), what + " is a list of names; this item is " + item.what());
+                problems.add(item.where(), what + " must be a list of names, but this item is " + item.what());
             }
         }
     }

@@ -6,14 +6,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What is said about variables of Ansible's that are not used here. */
+/** Warnings about Ansible variables that holdfast ignores. */
 final class Notices {
 
     private Notices() {}
 
     /**
+     * Returns the warnings.
+     *
      * @param names the variables
-     * @param uncheckedHostKeys what else would have host keys not checked
+     * @param uncheckedHostKeys other settings that would disable host key checking
      */
     static List<String> ignored(Set<String> names, Set<String> uncheckedHostKeys) {
         List<String> notices = new ArrayList<>();
@@ -30,15 +32,15 @@ final class Notices {
                                 .orElse(""))
                 .toList();
         if (!passwords.isEmpty()) {
-            notices.add("passwords of the inventory are not used (" + String.join(", ", passwords)
-                    + "): -k asks for the login's, -K for sudo's");
+            notices.add("ignoring passwords in the inventory (" + String.join(", ", passwords)
+                    + "): use -k to be prompted for the SSH password and -K for the sudo password");
         }
         if (!hostKeys.isEmpty()) {
-            notices.add("host keys are always checked, whatever " + String.join(", ", hostKeys)
-                    + " says; --host-keys accept-new takes those of new hosts");
+            notices.add("ignoring " + String.join(", ", hostKeys)
+                    + ": host keys are always verified; use --host-keys accept-new to accept the keys of new hosts");
         }
         if (!others.isEmpty()) {
-            notices.add("variables of Ansible that holdfast does not use: " + String.join(", ", others));
+            notices.add("ignoring unsupported Ansible variables: " + String.join(", ", others));
         }
         return notices;
     }

@@ -18,13 +18,13 @@ import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
 /**
- * Selects hosts with Ansible's patterns: {@code prod:&eu:!canary}, globs, {@code ~regex}, {@code web[0]}. Every rule
- * here is one of its inventory/manager.py; what matches nothing is a mistake here and a warning there.
+ * Selects hosts with Ansible's patterns: {@code prod:&eu:!canary}, globs, {@code ~regex}, {@code web[0]}. The rules
+ * follow its inventory/manager.py, except that a pattern without matches is an error rather than a warning.
  */
 final class Patterns {
 
     private static final Pattern TERM = Pattern.compile("(?:[^\\s:\\[\\]]++|\\[[^\\]]*]|[\\[\\]])+");
-    /** What Ansible takes for a host with its port, and so for one name (parsing/utils/addresses.py). */
+    /** What Ansible parses as a host with a port, and therefore as one name (parsing/utils/addresses.py). */
     private static final Pattern WITH_PORT = Pattern.compile("(?:[\\w.-]|\\[\\w+:\\w+(?::\\d+)?])+:\\d+");
 
     private static final Pattern SEVERAL = Pattern.compile("[.?*\\[]");
@@ -36,8 +36,10 @@ final class Patterns {
     private final Problems problems;
 
     /**
+     * Creates a selector.
+     *
      * @param hosts all names, in inventory order
-     * @param groups each group's hosts, its children's included, in the order that a subscript counts
+     * @param groups each group's hosts, including those of its children, in subscript order
      */
     Patterns(List<String> hosts, Map<String, List<String>> groups, Where where, Problems problems) {
         this.hosts = new LinkedHashSet<>(hosts);
@@ -46,7 +48,7 @@ final class Patterns {
         this.problems = problems;
     }
 
-    /** The selected names; what matches nothing is told. */
+    /** Returns the selected names and reports terms without matches. */
     Set<String> select(String pattern) {
         return select(split(pattern));
     }
@@ -57,7 +59,8 @@ final class Patterns {
         for (String term : terms) {
             if (!term.startsWith("!") && !term.startsWith("&")) {
                 union = true;
-                // A host's whole name means that host, also where a group bears it. Behind a sign it means the group.
+                // An exact host name selects that host, even if a group has the same name. After "!" or "&" it selects
+                // the group.
                 selected.addAll(hosts.contains(term) ? List.of(term) : match(term));
             }
         }
@@ -77,7 +80,7 @@ final class Patterns {
         return selected;
     }
 
-    /** Commas part terms; where there is none, colons do, but not those of an IPv6 address and of a subscript. */
+    /** Splits at commas or, if there are none, at colons outside IPv6 addresses and subscripts. */
     static List<String> split(String pattern) {
         if (pattern.indexOf(',') >= 0) {
             return Stream.of(pattern.split(",", -1))
@@ -93,7 +96,7 @@ final class Patterns {
         return TERM.matcher(whole).results().map(MatchResult::group).toList();
     }
 
-    /** An IPv6 address may stand in brackets. */
+    /** An IPv6 address may be in brackets. */
     private static String address(String term) {
         String name = unsigned(term);
         return name.startsWith("[") && name.endsWith("]") && Names.isIpv6(name.substring(1, name.length() - 1))
@@ -101,7 +104,7 @@ final class Patterns {
                 : term;
     }
 
-    /** The groups that terms name, to take them or to leave them out; every one where they only leave out. */
+    /** Returns the groups that the terms include or exclude; all groups if the terms only restrict. */
     Set<String> groups(List<String> terms) {
         Set<String> named = new LinkedHashSet<>();
         for (String term : terms) {
@@ -120,10 +123,10 @@ final class Patterns {
         return term.startsWith("!") || term.startsWith("&") ? term.substring(1) : term;
     }
 
-    /** The subscript is taken off first, always: {@code pve[1]} is the second host of pve, never the host pve1. */
+    /** The subscript is always parsed first: {@code pve[1]} is the second host of pve, never the host pve1. */
     private List<String> match(String term) {
         if (term.isEmpty()) {
-            problems.add(where, "a pattern is empty: a name must follow \"!\" or \"&\"");
+            problems.add(where, "empty pattern: \"!\" and \"&\" must be followed by a name");
             return List.of();
         }
         Matcher subscript = SUBSCRIPT.matcher(term);
@@ -143,7 +146,7 @@ final class Patterns {
         if (matched.isEmpty()) {
             problems.add(
                     where,
-                    "\"" + Clean.line(term, 80) + "\" lies outside: " + Clean.line(subscript.group(1), 80) + " has "
+                    "\"" + Clean.line(term, 80) + "\" is out of range: " + Clean.line(subscript.group(1), 80) + " has "
                             + base.size()
                             + (base.size() == 1 ? " host, [0]" : " hosts, [0] to [" + (base.size() - 1) + "]"));
         }
@@ -152,7 +155,7 @@ final class Patterns {
 
     private void unknown(String term) {
         if (groups.containsKey(term)) {
-            problems.add(where, "the group " + term + " has no hosts");
+            problems.add(where, "group " + term + " has no hosts");
             return;
         }
         Collection<String> names = new LinkedHashSet<>(groups.keySet());
@@ -161,7 +164,7 @@ final class Patterns {
                 where,
                 "no host or group matches \"" + Clean.line(term, 80) + "\""
                         + (term.indexOf(':') > 0 && !Names.isIpv6(term)
-                                ? ": in a list with commas a colon parts nothing, write commas only"
+                                ? ": do not mix colons and commas as separators"
                                 : Problems.hint(term, names)));
     }
 
@@ -169,7 +172,7 @@ final class Patterns {
         int size = base.size();
         String single = subscript.group(2);
         if (single == null && subscript.group(4).matches("0+")) {
-            // An end of 0 is none to Ansible: [2:0] is [2].
+            // Ansible treats an end of 0 as absent: [2:0] is [2].
             single = subscript.group(3);
         }
         if (single != null) {
@@ -183,8 +186,8 @@ final class Patterns {
     }
 
     /**
-     * What a term without a subscript matches, in the order that a subscript counts: a host that several groups hold
-     * counts as often. Hosts are looked at as well where no group matches, or the term could mean several.
+     * Returns the matches of a term without a subscript, in subscript order; a host appears once per matching group.
+     * Host names are also matched if no group matches or the term is a wildcard.
      */
     private List<String> members(String term) {
         Predicate<String> matches = matches(term);
@@ -202,7 +205,7 @@ final class Patterns {
         return found;
     }
 
-    /** What a name has to be; a regular expression that is none is told, and every name is right. */
+    /** Returns the name filter for a term. An invalid regular expression is reported and matches everything. */
     private Predicate<String> matches(String term) {
         if (!term.startsWith("~")) {
             Pattern glob = glob(term);
@@ -212,7 +215,8 @@ final class Patterns {
             Pattern regex = Pattern.compile(term.substring(1));
             return name -> regex.matcher(name).lookingAt();
         } catch (PatternSyntaxException e) {
-            problems.add(where, "\"" + Clean.line(term, 80) + "\" is not a regular expression: " + e.getDescription());
+            problems.add(
+                    where, "\"" + Clean.line(term, 80) + "\" is not a valid regular expression: " + e.getDescription());
             return name -> true;
         }
     }

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds and reads what {@code -i} names, and the {@code group_vars} and {@code host_vars} beside it. */
+/** Finds and reads the {@code -i} sources and the {@code group_vars} and {@code host_vars} next to them. */
 final class Sources {
 
     private final Draft draft;
@@ -33,7 +33,11 @@ final class Sources {
         this.variableFiles = new VariableFiles(draft);
     }
 
-    /** @param project where Ansible's playbooks are: the variables there are laid over those beside the inventory */
+    /**
+     * Reads the sources.
+     *
+     * @param project the playbook directory, whose variables override those next to the inventory
+     */
     void read(List<String> sources, Optional<Path> project) {
         draft.notices.addAll(policies.notices());
         for (String source : sources) {
@@ -49,7 +53,8 @@ final class Sources {
             } else {
                 problems.add(
                         Where.in(source),
-                        "no such inventory file or directory; for a list of hosts write \"" + source + ",\"");
+                        "no such inventory file or directory; for a host list, add a trailing comma: \"" + source
+                                + ",\"");
             }
         }
         draft.close();
@@ -72,7 +77,7 @@ final class Sources {
         for (String item : source.split(",", -1)) {
             if (!item.isBlank()) {
                 Where where = new Where("--inventory", 1, at + 1);
-                // As ssh takes it: the user may stand before the host.
+                // As with ssh, the host may be prefixed with a user.
                 String host = item.strip();
                 int user = host.lastIndexOf('@');
                 Map<String, Value> vars = user > 0
@@ -110,7 +115,7 @@ final class Sources {
                 if (equals < 1) {
                     problems.add(
                             where.right(word.column()),
-                            "\"" + Clean.line(word.text(), 80) + "\" is not key=value, {map} or @file");
+                            "\"" + Clean.line(word.text(), 80) + "\" is not in the form key=value, {map} or @file");
                 } else {
                     Draft.lay(
                             vars,
@@ -126,7 +131,7 @@ final class Sources {
         }
     }
 
-    /** Tells what is wrong in each {@code holdfast} map, even where another one hides it. */
+    /** Validates every {@code holdfast} map, even one that another overrides. */
     void checkPolicies() {
         draft.groups.values().forEach(group -> {
             check(group.vars, group.mistakes);

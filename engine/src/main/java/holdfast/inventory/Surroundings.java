@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What an inventory leans on besides its own files.
+ * Everything an inventory depends on besides its own files.
  *
  * @param home the user's home directory
- * @param environment reads one environment variable
- * @param ansible what {@code ansible.cfg} says
- * @param vault opens what is encrypted
- * @param project where Ansible's playbooks are, with group_vars of their own
- * @param notices what the user should know about these
- * @param trusted whether the inventory may have programs run; not where somebody else's file names it
+ * @param environment reads an environment variable
+ * @param ansible the settings from {@code ansible.cfg}
+ * @param vault decrypts encrypted values
+ * @param project the playbook directory, which may have its own group_vars
+ * @param notices warnings about these settings
+ * @param trusted whether the inventory may run programs; false if an untrusted file specifies it
  */
 public record Surroundings(
         Path home,
@@ -31,14 +31,14 @@ public record Surroundings(
         notices = List.copyOf(notices);
     }
 
-    /** Without playbooks and without notices. */
+    /** Creates a context without a playbook directory or warnings. */
     public Surroundings(Path home, Function<String, Optional<String>> environment, AnsibleConfig ansible, Vault vault) {
         this(home, environment, ansible, vault, Optional.empty(), List.of(), true);
     }
 
     /**
-     * For an inventory that somebody else has chosen: it runs nothing, learns nothing of the environment, and has nothing
-     * opened that is encrypted. An {@code ansible.cfg} may be of the same hand.
+     * Returns the context for an untrusted inventory: it cannot run programs, read the environment or decrypt anything.
+     * {@code ansible.cfg} is ignored too, since it may come from the same source.
      */
     public Surroundings ofStranger() {
         return new Surroundings(
@@ -51,7 +51,7 @@ public record Surroundings(
                 false);
     }
 
-    /** This process, without a configuration of Ansible's and without a password. */
+    /** Returns this process's context, without an Ansible configuration or a vault password. */
     public static Surroundings ofThisProcess() {
         return new Surroundings(
                 Path.of(System.getProperty("user.home", "/")),

@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Says why a file in an inventory directory has nothing to do with hosts: people keep a README, reports and playbooks
- * there. What is meant as an inventory and has a mistake is not unrelated: its hosts would be missing.
+ * Recognizes files in an inventory directory that are not inventories, such as a README, reports and playbooks. A
+ * broken inventory does not count as unrelated, since skipping it would lose hosts.
  */
 final class Unrelated {
 
@@ -24,7 +24,7 @@ final class Unrelated {
     private static final Pattern INVENTORY = Pattern.compile("(hosts|inventory)([._-].*)?");
     private static final Set<String> PARTS = Set.of("hosts", "children", "vars");
     private static final Set<String> TOP = Set.of(Draft.ALL, Draft.UNGROUPED);
-    /** What an inventory that YAML or JSON cannot read would still have. */
+    /** Keys that reveal an inventory even if it is not valid YAML or JSON. */
     private static final Pattern MEANT =
             Pattern.compile("(?m)^[ \\t{]*+[\"']?(all|ungrouped|hosts|children|vars|plugin)[\"']?\\s*:");
 
@@ -36,12 +36,18 @@ final class Unrelated {
 
     private Unrelated() {}
 
-    /** By its name alone. */
+    /** Classifies a file by its name alone. */
     static Optional<String> byName(String name) {
-        return NAMES.matcher(name).matches() ? Optional.of("its name says so") : Optional.empty();
+        return NAMES.matcher(name).matches()
+                ? Optional.of("the file name is commonly used for other purposes")
+                : Optional.empty();
     }
 
-    /** @param found what is wrong with a document that could not be read */
+    /**
+     * Classifies a YAML or JSON file.
+     *
+     * @param found the errors of a document that could not be parsed
+     */
     static Optional<String> document(Optional<Value> document, String text, Problems found) {
         if (document.isEmpty()) {
             return MEANT.matcher(text).find()
@@ -49,15 +55,16 @@ final class Unrelated {
                     : found.list().stream().findFirst().map(Unrelated::told);
         }
         return switch (document.get()) {
-            case Sequence list -> Optional.of("it is a list, as playbooks and requirements are");
-            case Scalar scalar -> scalar.isNull() ? Optional.empty() : Optional.of("it is text");
+            case Sequence list -> Optional.of("the file contains a list, like a playbook or a requirements file");
+            case Scalar scalar -> scalar.isNull() ? Optional.empty() : Optional.of("the file contains plain text");
             case Mapping map -> map(map);
         };
     }
 
     private static Optional<String> map(Mapping map) {
         if (map.entries().containsKey("_meta")) {
-            return Optional.of("it is the answer of an inventory program, which Ansible reads from the program only");
+            return Optional.of(
+                    "the file contains the output of an inventory script, which Ansible reads only from the script itself");
         }
         boolean related = map.entries().isEmpty()
                 || map.get("plugin").filter(Scalar.class::isInstance).isPresent()
@@ -65,10 +72,10 @@ final class Unrelated {
                         .anyMatch(entry -> TOP.contains(entry.getKey())
                                 || (entry.getValue().value() instanceof Mapping group
                                         && group.entries().keySet().stream().anyMatch(PARTS::contains)));
-        return related ? Optional.empty() : Optional.of("no group in it has hosts:, children: or vars:");
+        return related ? Optional.empty() : Optional.of("the file has no group with a hosts, children or vars key");
     }
 
-    /** Of a file that is no YAML and no JSON. */
+    /** Classifies a file that is neither YAML nor JSON. */
     static Optional<String> lines(String name, String text) {
         List<String> lines = text.lines().map(String::strip).toList();
         boolean sections = false;
@@ -89,7 +96,7 @@ final class Unrelated {
             } else if (state.isEmpty()) {
                 hosts.add(line);
                 if (stranger.isEmpty() && !HOST.matcher(line).matches()) {
-                    stranger = Optional.of("line %d names no host".formatted(i + 1));
+                    stranger = Optional.of("line %d is not a host entry".formatted(i + 1));
                 }
             }
         }
@@ -97,14 +104,14 @@ final class Unrelated {
             boolean settings = !variables
                     && !hosts.isEmpty()
                     && hosts.stream().allMatch(line -> SETTING.matcher(line).matches() && !line.contains("ansible_"));
-            return settings ? Optional.of("it has settings, and no host") : Optional.empty();
+            return settings ? Optional.of("the file contains settings but no hosts") : Optional.empty();
         }
         boolean meant = INVENTORY.matcher(name).matches()
                 || hosts.stream().anyMatch(line -> CONNECTION.matcher(line).find());
         return meant ? Optional.empty() : stranger;
     }
 
-    /** Whether a program that fails was meant to answer with hosts. */
+    /** Whether a failing program looks like an inventory script. */
     static boolean isInventoryProgram(String text) {
         return text.contains("--list") || text.contains("hostvars");
     }

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads {@code group_vars} and {@code host_vars} beside an inventory, by the rules of Ansible's host_group_vars plugin: a
- * directory of a name hides the files of that name, and in it only what has no extension or one of YAML's counts.
+ * Reads {@code group_vars} and {@code host_vars} next to an inventory, following Ansible's host_group_vars plugin: a
+ * directory hides files of the same name, and only its files with no extension or a YAML extension are read.
  */
 final class VariableFiles {
 
@@ -28,7 +28,7 @@ final class VariableFiles {
 
     private final Draft draft;
     private final Problems problems;
-    /** The files that could not be opened, by the reason. */
+    /** The files that could not be decrypted, by reason. */
     private final Map<String, List<String>> encrypted = new LinkedHashMap<>();
 
     VariableFiles(Draft draft) {
@@ -36,7 +36,7 @@ final class VariableFiles {
         this.problems = draft.problems;
     }
 
-    /** Reads what stands beside an inventory, or in the directory that is one. */
+    /** Reads the variables next to an inventory file or inside an inventory directory. */
     void beside(Path directory) {
         Path groupVars = directory.resolve("group_vars");
         Path hostVars = directory.resolve("host_vars");
@@ -58,26 +58,26 @@ final class VariableFiles {
         }
     }
 
-    /** Says which files were left out because they are encrypted. */
+    /** Warns about the files that were skipped because they are encrypted. */
     void close() {
-        encrypted.forEach(
-                (why, files) -> draft.notices.add("not read: %s %s".formatted(String.join(", ", files), why)));
+        encrypted.forEach((why, files) ->
+                draft.notices.add("skipped %s: the content %s".formatted(String.join(", ", files), why)));
     }
 
-    /** A misspelt file name silently means nothing: say so. */
+    /** Warns about files that match no host or group, since a misspelled name would otherwise be silently ignored. */
     private void strangers(Path directory, Set<String> known, String what) {
-        // Where there are too many of them, nobody would read the notes.
+        // With too many files, the warnings would not be useful.
         for (Path entry : InventoryFiles.list(directory, problems, new Problems())) {
             String name = InventoryFiles.name(entry);
             String stem = name.replaceFirst("\\.(yml|yaml|json)$", "");
             if (!InventoryFiles.isIgnored(name) && !known.contains(stem) && !known.contains(name)) {
-                draft.notices.add(Clean.line(entry.toString()) + " belongs to no " + what + " of this inventory"
+                draft.notices.add(Clean.line(entry.toString()) + " does not match any " + what + " in this inventory"
                         + Clean.line(Problems.hint(stem, known)));
             }
         }
     }
 
-    /** Whether a file in a directory can bear the name of a group or host: no other place is meant by it. */
+    /** Whether a group or host name can be used as a file name without referring to another directory. */
     static boolean isFileName(String name) {
         return !name.contains("/") && !name.equals(".") && !name.equals("..");
     }
@@ -97,7 +97,7 @@ final class VariableFiles {
         Path first = found.getFirst();
         found.stream()
                 .skip(1)
-                .forEach(hidden -> draft.notices.add("%s is not read: Ansible reads %s instead"
+                .forEach(hidden -> draft.notices.add("skipped %s: Ansible reads %s instead"
                         .formatted(Clean.line(hidden.toString()), Clean.line(first.toString()))));
         if (Files.isDirectory(first)) {
             directory(first, vars, mistakes, faults, 0);
@@ -109,7 +109,7 @@ final class VariableFiles {
 
     private void directory(Path directory, Map<String, Value> vars, Problems mistakes, Problems faults, int depth) {
         if (depth > InventoryFiles.MAX_DEPTH) {
-            mistakes.add(Where.in(directory.toString()), "directories nested too deeply");
+            mistakes.add(Where.in(directory.toString()), "the directories are nested too deeply");
             return;
         }
         for (Path entry : InventoryFiles.list(directory, mistakes, mistakes)) {
@@ -123,8 +123,8 @@ final class VariableFiles {
                     file(entry, vars, mistakes, faults);
                 }
             } else if (hasExtension) {
-                draft.notices.add(
-                        Clean.line(entry.toString()) + " is not read: Ansible skips such directories with a dot");
+                draft.notices.add(Clean.line(entry.toString())
+                        + " was skipped: Ansible ignores variable directories with a dot in their name");
             } else {
                 directory(entry, vars, mistakes, faults, depth + 1);
             }
@@ -132,10 +132,10 @@ final class VariableFiles {
     }
 
     /**
-     * Lays the variables of a file over others.
+     * Merges a file's variables into others.
      *
-     * @param mistakes told what a person has to mend in it
-     * @param faults told what leaves open who is contacted
+     * @param mistakes receives errors that must be fixed
+     * @param faults receives problems that make the connection settings ambiguous
      */
     void file(Path file, Map<String, Value> vars, Problems mistakes, Problems faults) {
         Optional<String> read = TextFile.read(file, mistakes);
@@ -147,7 +147,7 @@ final class VariableFiles {
             try {
                 text = draft.open(file.toString(), text);
             } catch (NotOpened e) {
-                draft.doubts.add(Where.in(file.toString()), e.why());
+                draft.doubts.add(Where.in(file.toString()), "the file " + e.why());
                 encrypted.computeIfAbsent(e.why(), why -> new ArrayList<>()).add(Clean.line(file.toString()));
                 return;
             }

@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The few variables that mean something here, checked before anything can use them. */
+/** Reads and validates the few variables that holdfast uses. */
 final class Variables {
 
     static final String HOLDFAST = "holdfast";
@@ -38,7 +38,7 @@ final class Variables {
     private static final List<String> BECOME = List.of("ansible_become");
     private static final List<String> BECOME_USER = List.of("ansible_become_user");
     private static final List<String> CONNECTION = List.of("ansible_connection");
-    /** In the order in which ssh would get them from Ansible: the first value counts. */
+    /** In the order in which Ansible passes them to ssh, where the first value wins. */
     static final List<String> SSH_ARGUMENTS =
             List.of("ansible_ssh_args", "ansible_ssh_common_args", "ansible_ssh_extra_args");
 
@@ -70,7 +70,7 @@ final class Variables {
 
     private static final Set<String> FILE_OPTIONS = Set.of("-F", "-i");
 
-    /** What of ssh's arguments says no more than where a host is, each with its value. */
+    /** The SSH arguments, with their values, that only specify how to address a host. */
     private static final Pattern PLACE = Pattern.compile(
             "-J ?.+|-p ?.+|-l ?.+|-[46C]|-o ?(?i:ProxyJump|HostName|Port|User|AddressFamily|ConnectTimeout)\\s*[= ].+");
 
@@ -81,7 +81,7 @@ final class Variables {
     private final boolean trusted;
     private final Problems mistakes;
     private final Problems faults;
-    /** The first names of the settings whose values may be shown to nobody. */
+    /** The primary names of the settings whose values must never be displayed. */
     private final Set<String> secret = new HashSet<>();
 
     private boolean foreign;
@@ -97,33 +97,38 @@ final class Variables {
     }
 
     /**
-     * @param mistakes told what a person has to mend before anything is done with this host
-     * @param faults told what is right, perhaps, but of no use here: another kind of connection, or what cannot be opened
+     * Reads a host's connection settings.
+     *
+     * @param mistakes receives errors that must be fixed before this host is used
+     * @param faults receives settings that may be valid but are unusable here: another connection type, or values that
+     *     cannot be decrypted or evaluated
      */
     static Access read(HostVariables vars, Surroundings surroundings, Problems mistakes, Problems faults) {
         return new Variables(vars, surroundings, mistakes, faults).access();
     }
 
-    /** Whether a variable decides who is contacted and how, so that two values of it are one too many. */
+    /** Whether a variable determines which host is contacted and how, so that two values for it conflict. */
     static boolean decides(String name) {
         return READ.contains(name) || name.equals(HOLDFAST);
     }
 
-    /** Whether this is a variable of Ansible's that is not read here, or one of them in other letters. */
+    /** Whether this is an Ansible variable that holdfast ignores, including a supported one in the wrong case. */
     static boolean isIgnored(String name) {
         return name.toLowerCase(Locale.ROOT).startsWith(PREFIX) && !READ.contains(name);
     }
 
-    /** The variable read here that one was meant to be which means nothing to anybody. */
+    /** Suggests the supported variable for an unrecognized name that may be a typo. */
     static Optional<String> misspelt(String name) {
         return SpecialVariables.isSetting(name)
                 ? Optional.empty()
-                // What they have in common would make all of them alike.
+                // The common prefix would make all names look similar.
                 : Problems.didYouMean(name.substring(PREFIX.length()), READ_ENDS)
                         .map(PREFIX::concat);
     }
 
-    /** The pairs of names for one setting that have two values: the first counts here, and the second with Ansible. */
+    /**
+     * Returns the pairs of synonymous variables with different values. holdfast uses the first, and Ansible the second.
+     */
     static List<String> rivals(Map<String, Value> vars) {
         return Stream.of(HOST, PORT, USER)
                 .filter(names -> vars.get(names.getFirst()) instanceof Scalar one
@@ -135,7 +140,7 @@ final class Variables {
                 .toList();
     }
 
-    /** Whether a variable's name says that its value is nobody's business. */
+    /** Whether a variable's name indicates a secret. */
     static boolean isSecret(String name) {
         return SECRET.matcher(name).find() && !PATH_NAME.matcher(name).matches();
     }
@@ -146,10 +151,7 @@ final class Variables {
                 text(HOST, Names::isHost, Draft.HOST_RULE),
                 port(),
                 text(USER, Names::isLogin, AnsibleConfig.LOGIN_RULE),
-                text(
-                                KEY,
-                                this::isPath,
-                                "a file's path (not \"-\" first, no control characters, of the home directories only ~/)")
+                text(KEY, this::isPath, "a file path (no leading \"-\", no control characters, no ~user/ prefix)")
                         .map(this::expand),
                 become(),
                 local(),
@@ -164,7 +166,7 @@ final class Variables {
         addWords(SSH_ARGUMENTS.get(0), configured.args(), words);
         addWords(SSH_ARGUMENTS.get(1), configured.common(), words);
         addWords(SSH_ARGUMENTS.get(2), configured.extra(), words);
-        // Ansible starts ssh where its playbooks are; a timer and an undo start elsewhere.
+        // Ansible runs ssh in the playbook directory, but a timer or an undo runs elsewhere.
         for (int i = 1; i < words.size(); i++) {
             String file = words.get(i);
             if (project.isPresent() && FILE_OPTIONS.contains(words.get(i - 1)) && file.matches("[^~/%$].*")) {
@@ -178,8 +180,8 @@ final class Variables {
         text(
                         List.of(name),
                         text -> split(text).isPresent(),
-                        "arguments for ssh, with every quote closed",
-                        // Written over several lines, as YAML allows, they are one line to ssh.
+                        "SSH arguments with balanced quotes",
+                        // A multi-line YAML value is a single line for ssh.
                         text -> text.strip().replaceAll("\\s+", " "))
                 .filter(text -> trusted || onlyPlaces(name, text))
                 .or(() -> otherwise)
@@ -188,11 +190,10 @@ final class Variables {
                                 words::addAll,
                                 () -> mistakes.add(
                                         Where.in(ansible.source()),
-                                        "%s has a quote that is not closed"
-                                                .formatted(name.substring(PREFIX.length())))));
+                                        "%s has an unclosed quote".formatted(name.substring(PREFIX.length())))));
     }
 
-    /** Others of ssh's arguments can have commands run, or host keys not looked at. */
+    /** Other SSH arguments could run commands or disable host key checking. */
     private boolean onlyPlaces(String name, String text) {
         List<String> words = split(text).orElseThrow();
         for (int i = 0; i < words.size(); i++) {
@@ -202,7 +203,7 @@ final class Variables {
                 faults.add(
                         Objects.requireNonNull(vars.written(name)).where(),
                         name
-                                + " says more to ssh than where a host is, and the holdfast.yml that names this inventory is not trusted: name the inventory with -i, or trust the directory in config.yml");
+                                + " contains SSH options that are not allowed in an inventory from an untrusted holdfast.yml: specify the inventory with -i, or trust the directory in config.yml");
                 return false;
             }
         }
@@ -238,14 +239,14 @@ final class Variables {
         };
     }
 
-    /** Who runs a database as its own user has no mistake there, but holdfast needs root. */
+    /** Another user, such as a database account, is valid for Ansible, but holdfast requires root. */
     private void becomeUser() {
         evaluated(BECOME_USER, text -> true, "root", UnaryOperator.identity())
                 .filter(text -> !text.value().equals("root"))
                 .ifPresent(text -> faults.add(
                         Objects.requireNonNull(vars.written("ansible_become_user"))
                                 .where(),
-                        "ansible_become_user must be root, since holdfast becomes no other user, not " + shown(text)));
+                        "ansible_become_user must be root (the only user holdfast supports), not " + shown(text)));
     }
 
     private Optional<Boolean> local() {
@@ -280,7 +281,10 @@ final class Variables {
         return text.equals("~") ? home : text.startsWith("~/") ? home.resolve(text.substring(2)) : Path.of(text);
     }
 
-    /** The value of the first of these variables that is set, or empty with a problem if it is not right. */
+    /**
+     * Returns the value of the first of these variables that is set. If it is invalid, adds a problem and returns
+     * empty.
+     */
     private Optional<String> text(List<String> names, Predicate<String> right, String rule) {
         return text(names, right, rule, UnaryOperator.identity());
     }
@@ -290,10 +294,10 @@ final class Variables {
         return evaluated(names, right, rule, tidy).map(HostVariables.Text::value);
     }
 
-    /** A value as a message has it. */
+    /** Formats a value for a message. */
     private static String shown(HostVariables.Text text) {
         return text.secret()
-                ? "what is secret here"
+                ? "the configured value (hidden because it is secret)"
                 : "\"" + Clean.line(text.value(), 80) + "\"" + Confusables.remark(text.value());
     }
 
@@ -313,7 +317,7 @@ final class Variables {
                 HostVariables.Text tidied = new HostVariables.Text(tidy.apply(written.value()), written.secret());
                 String text = tidied.value();
                 if (text.isEmpty() && Jinja.isTemplate(scalar.text()) && !right.test(text)) {
-                    // As Ansible: an environment variable that is not set leaves the setting open.
+                    // As in Ansible, an unset environment variable leaves the setting unset.
                     continue;
                 }
                 if (text.equals(Clean.line(text)) && right.test(text)) {

@@ -7,20 +7,28 @@ import java.util.List;
 /** Splits a line into words as Python's shlex does, which Ansible uses: quotes, backslashes, {@code #} comments. */
 final class Words {
 
-    /** @param column from 0 */
+    /**
+     * A word and its position.
+     *
+     * @param column 0-based
+     */
     record Word(String text, int column) {}
 
     private Words() {}
 
-    /** @throws IllegalArgumentException with a sentence for the person who wrote it */
+    /**
+     * Splits a line.
+     *
+     * @throws IllegalArgumentException with a message for the user
+     */
     static List<Word> split(String line) {
         return split(line, true);
     }
 
     /**
-     * The words of a command's arguments, where {@code #} begins no comment.
+     * Splits command arguments, where {@code #} does not start a comment.
      *
-     * @throws IllegalArgumentException with a sentence for the person who wrote it
+     * @throws IllegalArgumentException with a message for the user
      */
     static List<String> arguments(String text) {
         return split(text, false).stream().map(Word::text).toList();
@@ -46,7 +54,7 @@ final class Words {
             start = start < 0 ? i : start;
             if (c == '\\') {
                 if (++i == line.length()) {
-                    throw new IllegalArgumentException("a backslash at the end of the line escapes nothing");
+                    throw new IllegalArgumentException("the line ends with a backslash that escapes nothing");
                 }
                 word.append(line.charAt(i));
             } else if (c == '\'' || c == '"') {
@@ -61,7 +69,7 @@ final class Words {
                     word.append(line.charAt(end++));
                 }
                 if (end >= line.length()) {
-                    throw new IllegalArgumentException("the quote " + c + " is not closed on this line");
+                    throw new IllegalArgumentException("missing closing quote (" + c + ") on this line");
                 }
                 i = end;
             } else {

@@ -37,14 +37,15 @@ final class YamlInventory {
             return;
         }
         if (!(document instanceof Mapping top)) {
-            problems.add(document.where(), "an inventory is a map of groups such as all:, not " + document.what());
+            problems.add(
+                    document.where(), "an inventory must be a map of groups such as \"all:\", not " + document.what());
             return;
         }
         Entry plugin = top.entries().get("plugin");
         if (plugin != null && plugin.value() instanceof Scalar) {
             problems.add(
                     plugin.where(),
-                    "this configures an inventory plugin, which only Ansible can run: write its answer down, ansible-inventory -i %s --list --yaml > hosts.yml, and name that file with -i"
+                    "inventory plugins can only be run by Ansible; export the inventory and pass the result to -i: ansible-inventory -i %s --list --yaml > hosts.yml"
                             .formatted(plugin.where().file()));
             return;
         }
@@ -60,7 +61,7 @@ final class YamlInventory {
         if (!(entry.value() instanceof Mapping group)) {
             drafted.mistakes.add(
                     entry.value().where(),
-                    "the group " + name + " is a map with hosts:, children: or vars:, not "
+                    "group " + name + " must be a map with hosts, children or vars, not "
                             + entry.value().what());
             return;
         }
@@ -69,7 +70,7 @@ final class YamlInventory {
             switch (key) {
                 case "vars" -> {
                     draft.repeats(part.value(), drafted.mistakes, drafted.faults);
-                    Draft.lay(drafted.vars, vars(part.value(), "vars of the group " + name));
+                    Draft.lay(drafted.vars, vars(part.value(), "vars of group " + name));
                 }
                 case "children" ->
                     members(part.value(), "children").forEach((child, at) -> {
@@ -80,24 +81,23 @@ final class YamlInventory {
                 default ->
                     drafted.mistakes.add(
                             part.where(),
-                            "\"" + key + "\" is not part of a group: it can be hosts, children or vars"
+                            "\"" + key + "\" is not a valid group key: expected hosts, children or vars"
                                     + Problems.didYouMean(key, KEYS)
                                             .map(near -> "; did you mean \"" + near + "\"?")
-                                            .orElse("; a group inside a group stands under children:"));
+                                            .orElse("; list nested groups under \"children:\""));
             }
         });
     }
 
     private void host(String pattern, String group, Entry at) {
-        for (String name :
-                draft.hosts(pattern, group, vars(at.value(), "variables of the host " + pattern), at.where())) {
+        for (String name : draft.hosts(pattern, group, vars(at.value(), "variables of host " + pattern), at.where())) {
             DraftHost host = Objects.requireNonNull(draft.hosts.get(name));
             twice(at).ifPresent(message -> host.faults.add(at.where(), message));
             draft.repeats(at.value(), host.mistakes, host.faults);
         }
     }
 
-    /** Two maps are read as one; anything else hides what the first one has, and nothing could be told of those hosts. */
+    /** Duplicate maps are merged. Any other duplicate hides the first value, whose hosts could then not be reported. */
     private void twice(Entry entry, DraftGroup group) {
         twice(entry)
                 .ifPresent(message ->
@@ -120,7 +120,7 @@ final class YamlInventory {
         }
         problems.add(
                 value.where(),
-                what + " is a map: write each name with a colon and no dash, such as \"pve1:\", not " + value.what());
+                what + " must be a map (each name with a colon and no dash, such as \"pve1:\"), not " + value.what());
         return Map.of();
     }
 
@@ -128,7 +128,7 @@ final class YamlInventory {
         return variables(value, what, problems);
     }
 
-    /** A map of variables, which may be left empty. */
+    /** Reads a map of variables, which may be empty. */
     static Map<String, Value> variables(Value value, String what, Problems problems) {
         Map<String, Value> vars = new LinkedHashMap<>();
         if (value instanceof Mapping map) {
@@ -140,7 +140,7 @@ final class YamlInventory {
         return vars;
     }
 
-    /** JSON has no tags: {@code ansible-inventory --list} writes a map of one key instead. */
+    /** JSON has no tags, so {@code ansible-inventory --list} writes a single-key map instead. */
     private static Value unmarked(Value value) {
         if (value instanceof Mapping map && map.entries().size() == 1) {
             if (map.get("__ansible_vault").orElse(null) instanceof Scalar sealed) {

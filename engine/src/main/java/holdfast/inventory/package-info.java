@@ -1,4 +1,4 @@
-/** Which nodes there are: Ansible's inventory formats, patterns and variables. */
+/** The inventory of nodes: Ansible's inventory formats, patterns and variables. */
 @NullMarked
 package holdfast.inventory;
 
