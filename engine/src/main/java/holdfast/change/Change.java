@@ -4,9 +4,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * One thing that a fix does. The engine sorts them: files that take effect only when a service reads them, then
- * validations of what stands there together with everything else, then files that take effect when they are
- * written and commands, then reloads.
+ * One action of a fix. The engine applies them in this order: files that take effect only when a service reads them,
+ * validations of the merged configuration, files that take effect immediately and commands, and finally reloads.
  */
 public sealed interface Change {
 
@@ -20,14 +19,14 @@ public sealed interface Change {
     record WriteFile(String path, String template, Record model) implements Change {}
 
     /**
-     * Edits a file that is shared with people.
+     * Edits a file that administrators also edit.
      *
-     * @param path absolute, on the node; below {@code /etc/pve} it belongs to the cluster unless it is below
+     * @param path the absolute path on the node; a file in {@code /etc/pve} is cluster-wide unless it is in
      *     {@code /etc/pve/nodes}
-     * @param edit what is done to its text
-     * @param live whether the edit takes effect as soon as it is written, so that it must wait until everything
-     *     else is validated and the rollback is armed
-     * @param byHand what a person does to the same end, a step on each line
+     * @param edit the edit to apply
+     * @param live whether the edit takes effect immediately, so that it must wait until everything else is validated
+     *     and the rollback timer is armed
+     * @param byHand the equivalent manual steps, one per line
      */
     record EditFile(String path, Edit edit, boolean live, String byHand) implements Change {
         public EditFile(String path, Edit edit, boolean live) {
@@ -40,11 +39,11 @@ public sealed interface Change {
     }
 
     /**
-     * A command that must end with 0 before anything takes effect; what it prints is the reason otherwise.
+     * A command that must exit with 0 before anything takes effect; otherwise its output is the error message.
      *
-     * @param command POSIX shell text; every value in it that is not ours went through {@code Shell.quote}
+     * @param command POSIX shell text, with every external value quoted by {@code Shell.quote}
      * @param purpose what is validated, as a noun phrase
-     * @param byHand what a person types to the same end; empty where that is nothing worth typing
+     * @param byHand the equivalent manual command; empty if none is needed
      */
     record Validate(String command, String purpose, String byHand) implements Change {
         public Validate(String command, String purpose) {
@@ -57,14 +56,15 @@ public sealed interface Change {
     }
 
     /**
-     * A command that changes the node. It has to do nothing where its effect is there already.
+     * A command that changes the node. It must be idempotent.
      *
      * @param command POSIX shell text, as above
      * @param purpose what it does, in the imperative
-     * @param undo the shell text that takes it back; run after the files are back; empty where the files are all
-     * @param touches files that the command replaces: they are kept on the node and put back with everything else
-     * @param limit how long it may take
-     * @param byHand what a person types to the same end, who sees what is there and needs no guards
+     * @param undo the shell text that reverses it, run after the files are restored; empty if restoring the files is
+     *     enough
+     * @param touches the files that the command replaces; they are backed up on the node and restored in a rollback
+     * @param limit the timeout
+     * @param byHand the equivalent manual command, without the guards
      */
     record Run(String command, String purpose, String undo, List<String> touches, Duration limit, String byHand)
             implements Change {
@@ -82,29 +82,29 @@ public sealed interface Change {
     }
 
     /**
-     * Something on a node that the other changes alter by themselves. Nothing is run for it; a rollback or undo restores it.
+     * A side effect of the other changes. Nothing is run for it, but a rollback or undo reverses it.
      *
      * @param purpose the effect, in the imperative
-     * @param undo POSIX shell text that works on any member of the node's cluster; run after the files are back
+     * @param undo POSIX shell text that works on any member of the node's cluster; run after the files are restored
      */
     record SideEffect(String purpose, String undo) implements Change {}
 
     /**
-     * What opens access again when the files cannot be put back at once, because {@code /etc/pve} takes no writes
-     * without quorum. Run on the node, by its timer too.
+     * Restores access when the files cannot be restored immediately because {@code /etc/pve} is read-only without
+     * quorum. Runs on the node, also from the rollback timer.
      *
      * @param command POSIX shell text
-     * @param end what ends it when the files are back
+     * @param end the command that reverses it once the files are restored
      * @param purpose what it does, in the imperative
      */
     record Rescue(String command, String end, String purpose) implements Change {}
 
     /**
-     * Makes a service read its files anew; done again when the files are put back.
+     * Reloads a service; repeated when the files are restored.
      *
      * @param command POSIX shell text, such as {@code systemctl reload ssh.service}
      * @param purpose what it does, in the imperative
-     * @param byHand what a person types to the same end
+     * @param byHand the equivalent manual command
      */
     record Reload(String command, String purpose, String byHand) implements Change {
         public Reload(String command, String purpose) {

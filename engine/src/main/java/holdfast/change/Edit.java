@@ -3,19 +3,19 @@ package holdfast.change;
 import java.util.Optional;
 
 /**
- * A structured change of a file that other people and programs write to as well: every line, comment and order
- * that it does not speak of stays. Pure, and a record, so that equal edits of several checks are one.
+ * A structured edit of a file that administrators and other programs also write. Unrelated lines, comments and their
+ * order are preserved. Implementations are pure records, so that equal edits from several checks are merged.
  */
 public interface Edit {
 
     /**
-     * The file's text after the edit; the same text when nothing is to be done.
+     * Returns the content after the edit, unchanged if there is nothing to do.
      *
-     * @param current the file's text; empty where there is no file
-     * @throws EditException when the file is not understood well enough to be edited
+     * @param current the current content; empty if the file does not exist
+     * @throws EditException if the file cannot be parsed well enough to edit it
      */
     String apply(Optional<String> current) throws EditException;
 
-    /** What the edit does, as one sentence in the imperative without a full stop. */
+    /** Describes the edit in one imperative sentence without a final period. */
     String purpose();
 }

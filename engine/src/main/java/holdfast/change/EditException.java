@@ -2,7 +2,7 @@ package holdfast.change;
 
 import com.google.errorprone.annotations.FormatMethod;
 
-/** A file is not as an edit needs it; the message says what, where, and what to do. */
+/** Thrown when a file cannot be edited. The message says what is wrong, where, and what to do. */
 public final class EditException extends Exception {
 
     private static final long serialVersionUID = 1L;

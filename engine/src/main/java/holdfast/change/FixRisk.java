@@ -2,14 +2,14 @@ package holdfast.change;
 
 import java.util.Locale;
 
-/** What a fix can break, least first, so that the risk of several is the greatest of them. */
+/** The risk of a fix, in ascending order; the risk of several fixes is their maximum. */
 public enum FixRisk {
-    /** Nobody's access depends on it. */
+    /** Does not affect access. */
     SAFE,
-    /** It can cut off access: a timer on the node takes it back unless new logins prove it. */
+    /** Can cut off access: a timer on the node rolls it back unless new logins succeed. */
     GUARDED;
 
-    /** As plans and reports spell it: lower case. */
+    /** Returns the lowercase name used in plans and reports. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

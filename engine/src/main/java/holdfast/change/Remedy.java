@@ -13,29 +13,29 @@ import java.util.stream.Stream;
 public sealed interface Remedy {
 
     /**
-     * What a person does to the same end, in order, so that advice and plan cannot say two things. Commands stop at the
-     * first one that fails. The files of {@link #written} belong before the last step.
+     * Returns the equivalent manual steps in order, so that the advice always matches the plan. Commands stop at the
+     * first failure. The files from {@link #written} belong before the last step.
      */
     List<String> advice();
 
-    /** The same remedy, told to a person in these words. */
+    /** Returns a copy with these manual steps. */
     Remedy advising(List<String> steps);
 
     /** The files that are rendered from templates. */
     List<Change.WriteFile> written();
 
     /**
-     * Changes that mend it.
+     * The changes that fix a failure.
      *
-     * @param changes what is done; the engine sorts it by kind and keeps the order within a kind
-     * @param risk what it can break
-     * @param needs what has to hold before it may be done
-     * @param judgedBeforeReload whether the check reads files that a service has not read yet, so that the merged
-     *     result can be judged before it takes effect
-     * @param settle how long it may take until the check passes after the change
-     * @param notes what the operator should know before saying yes, a sentence each
-     * @param byHand what a person does in the place of all changes; empty where each change says it
-     * @param member the member, by its name in the inventory, on which a cluster's check wants it done; empty where any will do
+     * @param changes the changes; the engine sorts them by kind and preserves the order within a kind
+     * @param risk what they can break
+     * @param needs the preconditions
+     * @param judgedBeforeReload whether the check reads the files rather than the service, so that the merged result
+     *     can be evaluated before it takes effect
+     * @param settle how long the check may take to pass after the change
+     * @param notes what the operator should know before confirming, one sentence each
+     * @param byHand manual steps that replace those of the changes; empty to use those
+     * @param member the inventory name of the member on which a cluster fix must run; empty for any member
      */
     record Steps(
             List<Change> changes,
@@ -67,7 +67,7 @@ public sealed interface Remedy {
             }
             List<String> steps = new ArrayList<>();
             if (needs.contains(Need.BREAK_GLASS)) {
-                steps.add("make sure that another user can log in by key and become root");
+                steps.add("make sure that another user can log in with a key and become root");
             }
             edits(false).forEach(steps::add);
             List<String> commands = new ArrayList<>();
@@ -118,7 +118,7 @@ public sealed interface Remedy {
                     .filter(command -> !command.isEmpty());
         }
 
-        /** On one line, so that it can be pasted. What is more than one command by itself keeps its own order. */
+        /** Joins commands on one line, so that they can be pasted. Compound commands are wrapped in braces. */
         private static String chain(List<String> commands) {
             if (commands.size() == 1) {
                 return commands.get(0);
@@ -131,17 +131,17 @@ public sealed interface Remedy {
             return String.join(" && ", links);
         }
 
-        /** Only these of its changes, with what they need. */
+        /** Returns a copy with only these changes and preconditions. */
         public Steps part(List<Change> some, Set<Need> needed) {
             return new Steps(some, risk, needed, judgedBeforeReload, settle, notes, byHand, member);
         }
 
-        /** It can cut off access. */
+        /** Marks the remedy as able to cut off access. */
         public Steps guarded() {
             return new Steps(changes, FixRisk.GUARDED, needs, judgedBeforeReload, settle, notes, byHand, member);
         }
 
-        /** Done on this member of the cluster, and on no other. */
+        /** Restricts the remedy to this cluster member. */
         public Steps on(String node) {
             return new Steps(changes, risk, needs, judgedBeforeReload, settle, notes, byHand, Optional.of(node));
         }
@@ -152,7 +152,7 @@ public sealed interface Remedy {
             return new Steps(changes, risk, all, judgedBeforeReload, settle, notes, byHand, member);
         }
 
-        /** The check reads the files, not the service: it is asked before the reload too. */
+        /** Also evaluates the check before the reload, because it reads the files rather than the service. */
         public Steps judgedFirst() {
             return new Steps(changes, risk, needs, true, settle, notes, byHand, member);
         }
@@ -170,11 +170,11 @@ public sealed interface Remedy {
     }
 
     /**
-     * A fix exists, but it would do harm here, or only a person can tell what is right.
+     * A fix that exists but would do harm here or needs an operator's decision.
      *
      * @param why the harm, as a sentence
      * @param instead what to do about it, in order
-     * @param then what mends it after that; empty where that is part of {@code instead}, or depends on it
+     * @param then the fix to apply afterwards; empty if it is part of {@code instead} or depends on it
      */
     record Refused(String why, List<String> instead, Optional<Steps> then) implements Remedy {
         public Refused {
@@ -194,7 +194,7 @@ public sealed interface Remedy {
         public List<String> advice() {
             List<String> steps = new ArrayList<>(instead);
             then.map(Steps::advice).filter(after -> !after.isEmpty()).ifPresent(after -> {
-                steps.add("or by hand: " + after.get(0));
+                steps.add("or manually: " + after.get(0));
                 steps.addAll(after.subList(1, after.size()));
             });
             return steps;
@@ -206,18 +206,18 @@ public sealed interface Remedy {
         }
     }
 
-    /** What has to hold before a remedy may be applied; the engine finds out. */
+    /** A precondition of a remedy, checked by the engine. */
     enum Need {
         /**
-         * A user other than root, with a key that does not live on the cluster file system, logs in and becomes
-         * root: every one of {@code sshd.break_glass}, or this run's own login where the policy names none.
+         * A non-root user whose key is not on the cluster file system can log in and become root. Applies to every user
+         * in {@code sshd.break_glass}, or to this run's user if the policy lists none.
          */
         BREAK_GLASS,
-        /** Every member of the cluster was read in this run, since the change reaches all of them at once. */
+        /** Every cluster member was read in this run, because the change affects all of them at once. */
         EVERY_MEMBER
     }
 
-    /** Changes that need nothing else, and whose effect is seen within ten seconds. */
+    /** Creates a remedy without preconditions that takes effect within ten seconds. */
     static Steps steps(Change... changes) {
         return new Steps(
                 List.of(changes),
@@ -230,7 +230,11 @@ public sealed interface Remedy {
                 Optional.empty());
     }
 
-    /** @param instead what to do about it */
+    /**
+     * Creates a refusal.
+     *
+     * @param instead what to do about it
+     */
     static Refused refused(String why, String... instead) {
         return new Refused(why, List.of(instead), Optional.empty());
     }

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A systemd service or timer as it was found, so that a fix can be taken back to exactly that (systemctl(1)).
+ * The state of a systemd service or timer, so that an undo can restore it exactly (systemctl(1)).
  *
- * @param id the unit's name, of our own text and never a node's
+ * @param id the unit name; always defined by holdfast, never read from a node
  * @param load {@code loaded}, {@code masked}, {@code not-found}
  * @param active its ActiveState, such as {@code failed}
- * @param unitFile {@code enabled}, {@code disabled}, {@code masked}, {@code masked-runtime}, {@code static}; empty
- *     where there is no unit
- * @param linked whether a target wants it: what {@code enabled} means, and what a mask hides
+ * @param unitFile {@code enabled}, {@code disabled}, {@code masked}, {@code masked-runtime}, {@code static}; empty if
+ *     the unit does not exist
+ * @param linked whether a target wants it, which is what {@code enabled} means and what a mask hides
  */
 public record ServiceUnit(String id, String load, String active, String unitFile, boolean linked) {
 
@@ -21,7 +21,7 @@ public record ServiceUnit(String id, String load, String active, String unitFile
 
     public ServiceUnit {
         if (!ID.matcher(id).matches()) {
-            throw new IllegalArgumentException("not the name of a service or timer: " + id);
+            throw new IllegalArgumentException("invalid service or timer name: " + id);
         }
     }
 
@@ -33,12 +33,12 @@ public record ServiceUnit(String id, String load, String active, String unitFile
         return unitFile.startsWith("masked") || load.equals("masked");
     }
 
-    /** On its way from one state to another: whatever is done now is a guess. */
+    /** Whether the unit is between states, so that its final state is unknown. */
     public boolean isChanging() {
         return active.endsWith("ing");
     }
 
-    /** Starts it now and with every boot, whatever keeps it from that. */
+    /** Returns the command that starts the unit now and at boot, unmasking and enabling it if needed. */
     public Change.Run start(Duration limit) {
         List<String> commands = new ArrayList<>();
         List<String> words = new ArrayList<>();
@@ -46,7 +46,7 @@ public record ServiceUnit(String id, String load, String active, String unitFile
             commands.add("systemctl unmask -q" + runtime() + " " + id);
             words.add("unmask");
         }
-        // A static unit, or one that came by another way, has nothing to enable.
+        // Static and indirectly started units cannot be enabled.
         if (unitFile.equals("disabled") || (isMasked() && !linked)) {
             commands.add("systemctl enable -q " + id);
             words.add("enable");
@@ -73,7 +73,7 @@ public record ServiceUnit(String id, String load, String active, String unitFile
                 start.byHand().replace("enable --now ", "enable ") + " && systemctl restart " + name());
     }
 
-    /** Stops it now and keeps it from the next boot. */
+    /** Returns the command that stops and disables the unit. */
     public Change.Run stop(Duration limit) {
         return new Change.Run("systemctl disable -q --now " + id, "stop and disable " + id, restore(), List.of(), limit)
                 .byHand("systemctl disable --now " + name());
@@ -83,10 +83,7 @@ public record ServiceUnit(String id, String load, String active, String unitFile
         return id.replace(".service", "");
     }
 
-    /**
-     * The commands that bring it back to what was found, from whatever it is now. Whether it had failed or was
-     * stopped is one: a failure cannot be made again.
-     */
+    /** Returns the commands that restore the recorded state from any state. A failed unit is restored as stopped. */
     public String restore() {
         List<String> commands = new ArrayList<>();
         // Enabling needs a unit that is not masked; a mask comes last.

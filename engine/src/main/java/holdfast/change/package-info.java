@@ -1,4 +1,4 @@
-/** What a fix does to a node, as data: it can be shown, compared, saved, applied and undone. */
+/** The changes of a fix, as data that can be shown, compared, saved, applied and undone. */
 @NullMarked
 package holdfast.change;
 

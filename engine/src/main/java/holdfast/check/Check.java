@@ -7,13 +7,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One question to a node or to a cluster. Judging is pure: same facts, same answer.
+ * A check of a node or a cluster. Evaluation is pure: the same facts give the same result.
  *
- * @param <F> the facts, a record of what the probe understood
+ * @param <F> the facts, a record of what the probe parsed
  */
 public sealed interface Check<F> {
 
-    /** What has to be read. The policy decides for example which addresses are asked about. */
+    /**
+     * Returns the probe that collects the facts. The policy can affect it, for example by listing addresses to test.
+     */
     Probe<F> probe(Policy policy);
 
     /** False if its daily probes cache only output without faults: a failure is then current, and is not dated. */
@@ -21,19 +23,19 @@ public sealed interface Check<F> {
         return true;
     }
 
-    /** A question that each node answers for itself. */
+    /** A check that is evaluated on each node separately. */
     non-sealed interface OfNode<F> extends Check<F> {
         Verdict judge(F facts, Policy policy);
 
         /**
-         * The verdict on a service's files as they stand there, whether the service has read them or not: what a fix asks
-         * before it lets them take effect.
+         * Evaluates a service's files as they are on disk, whether or not the service has loaded them. A fix calls this
+         * before the files take effect.
          */
         default Verdict judgeWritten(F facts, Policy policy) {
             return judge(facts, policy);
         }
 
-        /** The verdict that verifies a fix. It leaves out failures that the fix does not address. */
+        /** Evaluates the check to verify a fix, ignoring failures that the fix does not address. */
         default Verdict judgeFixed(F facts, Policy policy) {
             return judge(facts, policy);
         }
@@ -48,18 +50,22 @@ public sealed interface Check<F> {
         Remedy setUp(F facts, Policy policy);
     }
 
-    /** A question about a cluster as one thing, answered from all members' facts together. */
+    /** A check that is evaluated once per cluster, from the facts of all members. */
     non-sealed interface OfCluster<F> extends Check<F> {
-        /** @param members every member that was selected, in inventory order, with what could be read of it */
+        /**
+         * Evaluates the cluster.
+         *
+         * @param members every selected member with its facts, in inventory order
+         */
         Verdict judge(List<Member<F>> members, Policy policy);
 
-        /** Whether a node without a cluster is asked too, as a cluster of one; otherwise it does not apply there. */
+        /** Whether a standalone node is evaluated as a cluster of one; otherwise the check does not apply to it. */
         default boolean asksStandalone() {
             return false;
         }
     }
 
-    /** Asked for more often than anything else. */
+    /** Cached, because IDs are looked up very often. */
     ClassValue<String> IDS = new ClassValue<>() {
         @Override
         protected String computeValue(Class<?> type) {
@@ -79,7 +85,10 @@ public sealed interface Check<F> {
         return info;
     }
 
-    /** {@code holdfast.checks.sshd.RootLogin} is {@code sshd.root-login}: a second spelling could drift. */
+    /**
+     * Derives the ID from the class name, so that they cannot diverge: {@code holdfast.checks.sshd.RootLogin} is
+     * {@code sshd.root-login}.
+     */
     static String idOf(Class<?> type) {
         String area = type.getPackageName().substring(type.getPackageName().lastIndexOf('.') + 1);
         String subject = type.getSimpleName().replaceAll("(?<=[a-z0-9])(?=[A-Z])", "-");

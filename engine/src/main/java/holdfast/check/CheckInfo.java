@@ -5,25 +5,25 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The facts about a check that never depend on a node. The id comes from the class's name. */
+/** The metadata of a check. The ID is derived from the class name. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface CheckInfo {
 
-    /** The wanted state as a statement, without "ensure" and without a full stop. */
+    /** The desired state as a statement, without "ensure" or a final period. */
     String title();
 
-    /** What is wrong wherever it fails, in a few words: the headline of its failures. */
+    /** A short description of the problem, used as the headline of failures. */
     String problem();
 
     Severity severity();
 
-    /** Words for {@code --tags}, beside the area, which is always one. */
+    /** Tags for {@code --tags}, in addition to the area, which is always a tag. */
     String[] tags() default {};
 
-    /** Where the demand comes from, such as {@code CIS Debian 12 5.1.20}. */
+    /** The sources of the requirement, such as {@code CIS Debian 12 5.1.20}. */
     String[] references();
 
-    /** Whether it asks about Proxmox VE itself, and is skipped on other machines. */
+    /** Whether the check is specific to Proxmox VE and is skipped on other machines. */
     boolean proxmoxOnly() default true;
 }

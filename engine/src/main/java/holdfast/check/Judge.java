@@ -10,18 +10,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Has checks judge what was read, for a scan and for the proof of a fix. What cannot be read or judged is unknown: an
- * exception in a check is a bug of ours, and never the node's pass.
+ * Evaluates checks against probe output, for scans and to verify fixes. Anything that cannot be read or evaluated is
+ * unknown: an exception in a check is a bug, and never counts as a pass.
  */
 public final class Judge {
 
     private Judge() {}
 
     /**
-     * A member of a cluster as it was read.
+     * The data collected from a cluster member.
      *
-     * @param source what came back, or why nothing did
-     * @param policy the member's own, which says what has to be read of it
+     * @param source the probe output, or why there is none
+     * @param policy the member's policy, which determines what is collected
      */
     public record Read(String name, Reading<Source> source, Policy policy) {}
 
@@ -29,7 +29,11 @@ public final class Judge {
         return node(check, check.probe(policy), source, policy);
     }
 
-    /** @param probe the check's own for this policy: to make one for each node of a fleet takes longer than to judge */
+    /**
+     * Evaluates a node check.
+     *
+     * @param probe the check's probe for this policy, reused because creating it takes longer than evaluating
+     */
     public static <F> Verdict node(Check.OfNode<F> check, Probe<F> probe, Source source, Policy policy) {
         return switch (probe.read(source)) {
             case Reading.Known<F>(var facts) ->
@@ -38,7 +42,7 @@ public final class Judge {
         };
     }
 
-    /** The same about files that a service has not read yet. */
+    /** Evaluates files that a service has not loaded yet. */
     public static <F> Verdict written(Check.OfNode<F> check, Source source, Policy policy) {
         return switch (check.probe(policy).read(source)) {
             case Reading.Known<F>(var facts) -> guarded(() -> check.judgeWritten(facts, policy));
@@ -46,7 +50,7 @@ public final class Judge {
         };
     }
 
-    /** The verdict that verifies a fix. Unrecognized input is left to the next scan: a rollback would restore a proven failure. */
+    /** Verifies a fix. Unrecognized input is left to the next scan: a rollback would restore a known failure. */
     public static <F> Verdict fixed(Check.OfNode<F> check, Source source, Policy policy) {
         return switch (check.probe(policy).read(source)) {
             case Reading.Known<F>(var facts) -> guarded(() -> check.judgeFixed(facts, policy));
@@ -54,12 +58,16 @@ public final class Judge {
         };
     }
 
-    /** The verdict that verifies a fix of a cluster, as {@link #fixed} does for a node. */
+    /** Verifies a cluster fix, as {@link #fixed} does for a node. */
     public static <F> Verdict fixed(Check.OfCluster<F> check, List<Read> nodes, Policy policy) {
         return guarded(() -> check.judge(members(check::probe, nodes), policy));
     }
 
-    /** @param probes the check's own for each member's policy */
+    /**
+     * Evaluates a cluster check.
+     *
+     * @param probes the check's probe for each member's policy
+     */
     public static <F> Verdict cluster(
             Check.OfCluster<F> check, Function<Policy, Probe<F>> probes, List<Read> nodes, Policy policy) {
         return guarded(() -> earned(
@@ -101,8 +109,8 @@ public final class Judge {
         try {
             return judgement.verdict();
         } catch (RuntimeException | StackOverflowError e) {
-            // A node's answer may send a pattern deeper than any stack: that is one check's trouble, not the scan's.
-            return Verdict.unknown("what was read could not be judged: %s", e);
+            // A node's output can overflow the stack in a regular expression. That must affect only this check.
+            return Verdict.unknown("failed to evaluate the collected data: %s", e);
         }
     }
 }

@@ -3,9 +3,9 @@ package holdfast.check;
 import holdfast.probe.Reading;
 
 /**
- * One member of a cluster and what could be read of it.
+ * A cluster member and its facts.
  *
- * @param node its name in the inventory
+ * @param node its inventory name
  * @param reading its facts, or why there are none
  */
 public record Member<F>(String node, Reading<F> reading) {}

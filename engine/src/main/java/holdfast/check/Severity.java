@@ -2,14 +2,14 @@ package holdfast.check;
 
 import java.util.Locale;
 
-/** How much a failed check matters, least first, so that {@code compareTo} ranks them. */
+/** The severity of a failed check, in ascending order for {@code compareTo}. */
 public enum Severity {
     LOW,
     MEDIUM,
     HIGH,
     CRITICAL;
 
-    /** As it is written in options and reports: lower case. */
+    /** Returns the lowercase name used in options and reports. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a check says of one node or cluster. Each case carries the sentence that the operator reads. A text may hold
- * what {@link VolatileText#of} made; the accessors give it as a person reads it.
+ * The result of a check for one node or cluster, with the message for the operator. A text may contain markup from
+ * {@link VolatileText#of}; the accessors return it in display form.
  */
 public sealed interface Verdict {
 
@@ -21,29 +21,29 @@ public sealed interface Verdict {
 
     String because();
 
-    /** The node does what the policy wants. */
+    /** The node complies with the policy. */
     record Pass(String because) implements Verdict {
         @Override
         public String because() {
             return VolatileText.shown(because);
         }
 
-        /** The same, and more behind it. */
+        /** Returns a copy with text appended to the message. */
         public Pass and(String more) {
             return new Pass(because + more);
         }
     }
 
     /**
-     * The node does not do what the policy wants.
+     * The node does not comply with the policy.
      *
-     * @param because what is wrong, where, in one sentence
-     * @param expected what the policy wants
-     * @param actual what the node does
-     * @param evidence what was read, line by line
-     * @param severity where it differs from the check's own
-     * @param advice what a person can do where there is no remedy, in order; may be empty
-     * @param remedy what a fix would do about it; empty where no fix exists
+     * @param because what is wrong and where, in one sentence
+     * @param expected what the policy requires
+     * @param actual what was found
+     * @param evidence the supporting data, line by line
+     * @param severity overrides the check's severity
+     * @param advice manual steps in order, used if there is no remedy; may be empty
+     * @param remedy the fix; empty if there is none
      * @param identity the {@code key=value} entries from {@link #comparedOn}, sorted
      */
     record Fail(
@@ -110,7 +110,7 @@ public sealed interface Verdict {
             return new Fail(because, expected, actual, evidence, severity, advice, remedy, all);
         }
 
-        /** The same with more lines of evidence behind those it has. */
+        /** Returns a copy with more evidence appended. */
         public Fail alsoEvidence(List<String> lines) {
             return evidence(Stream.concat(evidence.stream(), lines.stream()).toList());
         }
@@ -123,24 +123,24 @@ public sealed interface Verdict {
             return new Fail(because, expected, actual, evidence, severity, advice, Optional.of(fix), identity);
         }
 
-        /** The files of the remedy that are rendered from templates: what a scan shows of it. */
+        /** Returns the remedy's files that are rendered from templates, which a scan shows. */
         public List<Change.WriteFile> snippets() {
             return remedy.map(Remedy::written).orElse(List.of());
         }
 
-        /** Where there is a remedy, what it would do: a plan and an advice never differ. */
+        /** Returns the remedy's manual steps if there is a remedy, so that the advice always matches the plan. */
         @Override
         public List<String> advice() {
             return remedy.map(Remedy::advice).filter(steps -> !steps.isEmpty()).orElse(advice);
         }
 
-        /** What a person can do where there is no remedy. */
+        /** Sets the manual steps to show if there is no remedy. */
         public Fail advice(String... steps) {
             return new Fail(because, expected, actual, evidence, severity, List.of(steps), remedy, identity);
         }
     }
 
-    /** The question makes no sense on this node, such as quorum on a node without a cluster. */
+    /** The check does not apply, such as a quorum check on a standalone node. */
     record NotApplicable(String because) implements Verdict {
         @Override
         public String because() {

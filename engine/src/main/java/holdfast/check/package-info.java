@@ -1,4 +1,4 @@
-/** What a check is, and what it may say. */
+/** The check interface and the results that a check can return. */
 @NullMarked
 package holdfast.check;
 

@@ -27,18 +27,18 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Applies one target's plan: lock, save, arm, write, validate, activate, prove, confirm. Whatever goes wrong on the
- * way, the node ends as it was before or as planned: its own timer sees to that when this end cannot.
+ * Applies one target's plan: lock, save, arm, write, validate, activate, verify, confirm. Whatever fails, the node ends
+ * up either unchanged or as planned: its rollback timer ensures this if the controller cannot.
  */
 final class Applier {
 
-    /** How long the preparations may take before the node puts everything back by itself. */
+    /** How long the preparation may take before the node rolls back automatically. */
     private static final Duration PREPARATION = Duration.ofMinutes(3);
 
     private static final Duration STEP_LIMIT = Attempt.STEP_LIMIT;
     private static final int OUTPUT_LIMIT = Attempt.OUTPUT_LIMIT;
 
-    /** The timers of one run on one node, in the order in which they follow each other. */
+    /** The timer generations of one run on one node, in order. */
     private static final String PREPARING = "1";
 
     static final String CONFIRMING = "2";
@@ -54,12 +54,12 @@ final class Applier {
     private final Watcher watcher;
 
     /**
-     * What was ordered for the whole run.
+     * Settings for the entire run.
      *
-     * @param run the run's id
-     * @param holder who holds the lock, as lines {@code key=value}
-     * @param confirm how long the node waits for the confirmation before it puts everything back
-     * @param ignoreQuorum the clusters whose quorum gate the operator has opened by name
+     * @param run the run ID
+     * @param holder the lock holder, written as {@code key=value} lines
+     * @param confirm how long the node waits for confirmation before it rolls back
+     * @param ignoreQuorum the clusters for which the operator disabled the quorum check
      */
     record Order(String run, Map<String, String> holder, Duration confirm, List<String> ignoreQuorum) {
         Order {
@@ -80,17 +80,17 @@ final class Applier {
     }
 
     static Outcome notTouched(TargetPlan plan) {
-        return new Outcome(plan, State.NOT_TOUCHED, "the run was stopped before");
+        return new Outcome(plan, State.NOT_TOUCHED, "skipped because the run was stopped");
     }
 
     /**
-     * Applies the plan. Interruption puts everything back.
+     * Applies the plan. An interrupt triggers a rollback.
      *
-     * @param isStopped whether nothing more may be begun: who has waited at a jump host has not begun yet
+     * @param isStopped whether no more targets may be started; one that was queued at a jump host has not started yet
      */
     Outcome apply(TargetPlan plan, BooleanSupplier isStopped) {
         if (!plan.changes()) {
-            return new Outcome(plan, State.UNCHANGED, "it is as it should be already");
+            return new Outcome(plan, State.UNCHANGED, "already up to date");
         }
         Attempt attempt = new Attempt(plan, order.run(), time, journal, watcher);
         try {
@@ -100,12 +100,12 @@ final class Applier {
         }
     }
 
-    /** Runs the rollback that a run which was cut off has left on the node, and reads back that it is done. */
+    /** Runs the rollback script that an interrupted run left on the node, and verifies that it completed. */
     private Outcome finish(Attempt attempt, String left) {
         try {
-            attempt.step("put back what run %s left".formatted(left));
+            attempt.step("roll back interrupted run %s".formatted(left));
             try (RootSession session = sessions.open(attempt.target)) {
-                // The run may have been of an earlier version, whose script does not look after the services.
+                // The run may be from an earlier version, whose script does not restart stopped services.
                 session.run(
                         new NodeScript(left).renewRollback().call("put_back").text(),
                         Duration.ofMinutes(6),
@@ -113,11 +113,11 @@ final class Applier {
                 RootSession.Answer status =
                         session.run(new NodeScript(left).call("status").text(), STEP_LIMIT, OUTPUT_LIMIT);
                 return NodeScript.value(status.output(), "outcome").orElse("").equals("undone")
-                        ? new Outcome(attempt.plan, State.APPLIED, "put back by the node's own rollback")
+                        ? new Outcome(attempt.plan, State.APPLIED, "restored by the rollback script on the node")
                         : new Outcome(
                                 attempt.plan,
                                 State.UNCONFIRMED,
-                                "the node's own rollback did not succeed: look at %s/%s/restore.log there"
+                                "the rollback script failed: see %s/%s/restore.log on the node"
                                         .formatted(NodeScript.BASE, left));
             }
         } catch (NodeException e) {
@@ -168,21 +168,21 @@ final class Applier {
             }
             why = attempt.step + ": interrupted";
         } catch (RuntimeException e) {
-            // A bug of ours must not leave the node to its timer, nor the other nodes without their turn.
+            // A bug must not leave this node waiting for its timer or prevent the other nodes from being changed.
             if (!attempt.begun) {
                 return new Outcome(
                         plan,
                         State.REFUSED,
-                        "%s: this is a bug of holdfast, please report it: %s".formatted(attempt.step, e));
+                        "%s: internal error in holdfast, please report it: %s".formatted(attempt.step, e));
             }
-            why = "%s: this is a bug of holdfast, please report it: %s".formatted(attempt.step, e);
+            why = "%s: internal error in holdfast, please report it: %s".formatted(attempt.step, e);
         } finally {
-            // To put all back, it may be the only way in that is left.
+            // Keep the session for the rollback: it may be the only remaining access.
             if (session != null && why == null) {
                 session.close();
             }
         }
-        // The interrupt is served by putting everything back; it would only disturb that.
+        // The rollback handles the interrupt; a set flag would abort it.
         boolean interrupted = Thread.interrupted();
         try {
             return takeBack(attempt, session, why);
@@ -210,8 +210,7 @@ final class Applier {
         throw new Setback(
                 true,
                 Clean.line(shut.get(), 400)
-                        + cluster.map(name -> "; to change it all the same: --ignore-quorum "
-                                        + Shell.quote(Clean.line(name, 100)))
+                        + cluster.map(name -> "; to override: --ignore-quorum " + Shell.quote(Clean.line(name, 100)))
                                 .orElse(""));
     }
 
@@ -226,7 +225,7 @@ final class Applier {
                         .append('\n'));
         holder.append("run=").append(attempt.state()).append('\n');
         NodeScript script = attempt.script().callWithBytes(holder.toString(), "take_lock");
-        // A failure between the lock and the last word of this script leaves nothing behind.
+        // If the script fails after taking the lock, it cleans up everything.
         script.call("unless_sealed_abandon");
         for (int i = 0; i < plan.files().size(); i++) {
             PlannedFile file = plan.files().get(i);
@@ -260,7 +259,7 @@ final class Applier {
         try {
             answer = session.run(script.text(), STEP_LIMIT, OUTPUT_LIMIT);
         } catch (NodeException e) {
-            // Only the answer may be lost: the node may hold the lock and count down its timer.
+            // Only the response may have been lost: the node may hold the lock with its timer running.
             attempt.begun = true;
             throw e;
         }
@@ -308,7 +307,7 @@ final class Applier {
                 file.clusterLock());
     }
 
-    // ------------------------------------------------------------------ while nothing is in effect
+    // ------------------------------------------------------------------ before the change takes effect
 
     private void validate(Attempt attempt, RootSession session) throws NodeException, Setback, InterruptedException {
         TargetPlan plan = attempt.plan;
@@ -333,14 +332,14 @@ final class Applier {
                         && Judge.written(check, source, policy) instanceof Verdict.Fail fail) {
                     throw new Setback(
                             false,
-                            "with the new files %s would still fail: %s"
+                            "%s would still fail with the new files: %s"
                                     .formatted(check.id(), Clean.line(fail.because(), 500)));
                 }
             }
         }
     }
 
-    // ------------------------------------------------------------------ into effect
+    // ------------------------------------------------------------------ activation
 
     private void activate(Attempt attempt, RootSession session) throws NodeException, Setback, InterruptedException {
         TargetPlan plan = attempt.plan;
@@ -406,18 +405,18 @@ final class Applier {
         }
     }
 
-    // ------------------------------------------------------------------ the end
+    // ------------------------------------------------------------------ confirmation and rollback
 
-    /** By a new login once more: the session that made the change proves nothing. */
+    /** Confirms over a new login: the session that made the change does not show that access still works. */
     private Outcome confirm(Attempt attempt) throws NodeException, Setback, InterruptedException {
         attempt.step("confirm");
         try (RootSession session = logins.open(attempt.target, attempt.answerBy)) {
             attempt.call(session, attempt.script().call("confirm"), STEP_LIMIT);
         }
-        return new Outcome(attempt.plan, State.APPLIED, "changed, proved and confirmed");
+        return new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed");
     }
 
-    /** Puts everything back, through whatever login still works, and reads back that it is. Closes the session. */
+    /** Rolls back over any login that still works, and verifies the result. Closes the session. */
     private Outcome takeBack(Attempt attempt, @org.jspecify.annotations.Nullable RootSession open, String why) {
         TargetPlan plan = attempt.plan;
         attempt.step = "put everything back";
@@ -441,7 +440,7 @@ final class Applier {
                     if (settled.isPresent()) {
                         return settled.get();
                     }
-                    last = attempt.undone.isEmpty() ? "it could not be put back completely" : attempt.undone;
+                    last = attempt.undone.isEmpty() ? "the rollback is incomplete" : attempt.undone;
                 } catch (NodeException e) {
                     last = e.why();
                     if (session != null) {
@@ -453,7 +452,7 @@ final class Applier {
                     return new Outcome(
                             plan,
                             State.UNCONFIRMED,
-                            "%s; and it could not be read back that everything is as it was: %s. Look at %s/%s on the node: 'sh %s/%s/rollback' puts it back"
+                            "%s; the rollback could not be verified: %s. Inspect %s/%s on the node, and roll back with 'sh %s/%s/rollback'"
                                     .formatted(
                                             why,
                                             Clean.line(last, 300),
@@ -465,12 +464,12 @@ final class Applier {
                 try {
                     Thread.sleep(2000);
                 } catch (InterruptedException e) {
-                    // Somebody is in a hurry; the node's own timer does the rest.
+                    // Interrupted again: leave the rollback to the timer on the node.
                     Thread.currentThread().interrupt();
                     return new Outcome(
                             plan,
                             State.UNCONFIRMED,
-                            "%s; interrupted while it was being put back: the node does it by itself within %d s"
+                            "%s; the rollback was interrupted: the node will roll back automatically within %d s"
                                     .formatted(why, Math.max(0, attempt.left().toSeconds()) + 5));
                 }
             }
@@ -499,8 +498,8 @@ final class Applier {
         RootSession.Answer status = session.run(attempt.script().call("status").text(), STEP_LIMIT, OUTPUT_LIMIT);
         String outcome = NodeScript.value(status.output(), "outcome").orElse("");
         if (outcome.equals("confirmed")) {
-            // The confirmation had arrived, only its answer was lost.
-            return Optional.of(new Outcome(attempt.plan, State.APPLIED, "changed, proved and confirmed"));
+            // The confirmation arrived; only its response was lost.
+            return Optional.of(new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed"));
         }
         if (outcome.equals("none")) {
             return Optional.of(new Outcome(attempt.plan, State.REFUSED, why));

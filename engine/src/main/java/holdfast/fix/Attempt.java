@@ -10,12 +10,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 
-/** One attempt at one target. */
+/** The state of one attempt to change one target. */
 final class Attempt {
-    /** What is kept of the confirmation window for the confirmation itself. */
+    /** The part of the confirmation window that is reserved for the confirmation itself. */
     static final Duration MARGIN = Duration.ofSeconds(3);
 
-    /** What is kept of it for the rollback, should nobody answer: a new login by then would come too late. */
+    /** The part reserved for the rollback if the node does not respond; a later login would be too late. */
     private static final Duration RESERVE = Duration.ofSeconds(15);
 
     static final Duration STEP_LIMIT = Duration.ofSeconds(60);
@@ -31,13 +31,17 @@ final class Attempt {
     boolean begun;
     long windowEnds;
 
-    /** What the rollback could not do, in its own words. */
+    /** The failures that the rollback script reported. */
     String undone = "";
 
-    /** Until when a connection that nobody answers is tried again. */
+    /** The deadline for retrying a connection that gets no response. */
     long answerBy;
 
-    /** @param run the run's id */
+    /**
+     * Creates an attempt.
+     *
+     * @param run the run ID
+     */
     Attempt(TargetPlan plan, String run, Clock time, Recorder journal, Watcher watcher) {
         this.run = run;
         this.time = time;
@@ -47,7 +51,7 @@ final class Attempt {
         this.target = plan.executor().target();
     }
 
-    /** What the journal cannot hold is not done: it could not be undone. */
+    /** Records a step. A step that cannot be journaled is not executed, because it could not be undone. */
     void step(String name) throws Setback {
         Entry.Step entry = new Entry.Step(time.instant(), plan.target(), name, "");
         step = entry.words();
@@ -59,15 +63,15 @@ final class Attempt {
         }
     }
 
-    /** Why it is rolled back: what fails after the timer has fired fails because of it. */
+    /** Returns the reason for the rollback. A failure after the timer has fired is attributed to the timer. */
     String reason(String why) {
         return step + ": "
                 + (begun && left().isNegative()
-                        ? "the timer on the node has put everything back meanwhile: there was no proof in time; a longer --confirm-timeout may help"
+                        ? "the rollback timer expired before the change was verified; try a longer --confirm-timeout"
                         : why);
     }
 
-    /** The name of what is kept of it on the node. */
+    /** Returns the name of the state directory on the node. */
     String state() {
         return NodeScript.state(run, plan.cluster().isPresent());
     }
@@ -89,13 +93,13 @@ final class Attempt {
     }
 
     /**
-     * Has the node put everything back by itself after a time.
+     * Arms the rollback timer on the node.
      *
-     * @param generation of its timers; they follow each other
-     * @param former the one that is not needed any more
+     * @param generation the generation of the new timer
+     * @param former the generation to disarm
      */
     void arm(RootSession session, String generation, String former, Duration window) throws NodeException, Setback {
-        // The clock here starts first, so that it is never later than the node's.
+        // Start the local clock first, so that the local deadline is never later than the node's.
         long armedAt = System.nanoTime();
         call(
                 session,
@@ -108,17 +112,17 @@ final class Attempt {
         watcher.armed(plan.target(), window);
     }
 
-    /** How long the node still waits for the confirmation. */
+    /** Returns the time left in the confirmation window. */
     Duration left() {
         return Duration.ofNanos(windowEnds - System.nanoTime());
     }
 
-    /** Stops where the proof would come too late. */
+    /** Fails if too little time is left to verify the change. */
     void hasTime() throws Setback, InterruptedException {
         interruptible();
         if (left().compareTo(MARGIN) < 0) {
             throw new Setback(
-                    false, "the proof took longer than the node waits for it; a longer --confirm-timeout may help");
+                    false, "verification took longer than the rollback timer allows; try a longer --confirm-timeout");
         }
     }
 
@@ -128,7 +132,7 @@ final class Attempt {
         }
     }
 
-    /** The sentence of {@code @failed}, and the last lines of what was printed before it. */
+    /** Returns the {@code @failed} message and the last lines of the preceding output. */
     static String complaint(String output) {
         Optional<String> failed = NodeScript.value(output, "failed").map(text -> text.replaceFirst("^\\S+ ", ""));
         String said = output.lines()

@@ -39,7 +39,7 @@ final class Drafts {
         }
     }
 
-    /** What a target's plan is made from. */
+    /** The input for a target's plan. */
     record Draft(
             String target,
             Optional<String> cluster,
@@ -56,7 +56,11 @@ final class Drafts {
         }
     }
 
-    /** @param refusals receives the proposals that are refused */
+    /**
+     * Groups the remedies of a scan into drafts.
+     *
+     * @param refusals receives the proposals that are refused
+     */
     static List<Draft> of(Scan.Result scanned, List<Check<?>> checks, List<Refusal> refusals) {
         Map<String, ClusterResult> clusterOf = new HashMap<>();
         scanned.clusters().forEach(cluster -> cluster.members().forEach(member -> clusterOf.put(member, cluster)));
@@ -107,7 +111,7 @@ final class Drafts {
             Scan.Seen seen = proposals.get(0).seen();
             drafts.add(new Draft(name, Optional.empty(), seen, List.of(seen), proposals));
         });
-        // A node keeps one state of a run for its cluster, so that what is done there is one change.
+        // A node has one cluster state directory per run, so its cluster changes must be merged into one.
         ofMembers.forEach((cluster, proposals) -> proposals.removeIf(proposal -> {
             List<Proposal> shared = ofClusters.getOrDefault(cluster, List.of());
             return !shared.isEmpty() && shared.get(0).node().equals(proposal.node()) && shared.add(proposal);
@@ -145,7 +149,7 @@ final class Drafts {
                         proposal.finding(),
                         steps.part(local, localNeeds)
                                 .noting(
-                                        "%s also needs the change of the cluster's shared files, and is verified with it; if that is refused, the check still fails",
+                                        "%s also needs the change to the cluster's shared files and is verified with it; if that change is refused, the check still fails",
                                         proposal.finding().check()),
                         true),
                 new Proposal(proposal.seen(), proposal.finding(), steps.part(shared, steps.needs())));
@@ -161,7 +165,7 @@ final class Drafts {
                 proposals);
     }
 
-    /** Two clusters may bear one name; a journal must tell them apart. */
+    /** Returns a unique target name: two clusters can have the same name, and the journal must distinguish them. */
     private static String called(ClusterResult cluster, Scan.Result scanned) {
         boolean shared = scanned.clusters().stream()
                         .filter(other -> other.name().equals(cluster.name()))
@@ -171,7 +175,7 @@ final class Drafts {
                 + (shared ? " of " + cluster.members().get(0) : "");
     }
 
-    /** What is done once for all members is not done when it would harm, or cannot be judged on, one of them. */
+    /** Refuses a cluster-wide change that would harm a member or cannot be evaluated on one. */
     private static void refuseAsAWhole(
             Scan.Result scanned, ClusterResult cluster, List<Proposal> proposals, List<Refusal> refusals) {
         for (String check : proposals.stream()
@@ -186,13 +190,13 @@ final class Drafts {
                             .map(finding -> new Refusal(
                                     "cluster " + cluster.name(),
                                     check,
-                                    "it takes effect on every member, and on %s it must not: %s"
+                                    "the change affects every cluster member and is not safe on %s: %s"
                                             .formatted(
                                                     node.name(),
                                                     finding.remedy().orElse(null) instanceof Remedy.Refused refused
                                                             ? Clean.line(refused.why(), 800)
                                                             : finding.message()),
-                                    List.of("mend %s first, then try again".formatted(node.name())))))
+                                    List.of("fix %s first, then try again".formatted(node.name())))))
                     .findFirst()
                     .or(() -> needsCommandsElsewhere(cluster, check, proposals))
                     .ifPresent(refusal -> {
@@ -203,7 +207,7 @@ final class Drafts {
         }
     }
 
-    /** Commands of a cluster's change run on the one member that makes it; what another member needs goes first. */
+    /** The commands of a cluster change run on one member only, so other members must be prepared first. */
     private static Optional<Refusal> needsCommandsElsewhere(
             ClusterResult cluster, String check, List<Proposal> proposals) {
         return proposals.stream()
@@ -215,7 +219,7 @@ final class Drafts {
                         .map(run -> new Refusal(
                                 "cluster " + cluster.name(),
                                 check,
-                                "it takes effect on every member, and %s has to be made ready by itself first: %s"
+                                "the change affects every cluster member, and %s must be prepared separately first: %s"
                                         .formatted(proposal.node(), run.purpose()),
                                 List.of("on %s: %s"
                                         .formatted(
@@ -247,7 +251,7 @@ final class Drafts {
         };
     }
 
-    /** A file of {@code /etc/pve} that is not below {@code /etc/pve/nodes} belongs to all members. */
+    /** A file in {@code /etc/pve} outside {@code /etc/pve/nodes} is shared by all members. */
     private static boolean isForCluster(Remedy.Steps steps) {
         return steps.changes().stream().anyMatch(change -> switch (change) {
             case Change.WriteFile write -> ofCluster(write.path());

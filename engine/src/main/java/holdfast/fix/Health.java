@@ -73,10 +73,10 @@ final class Health {
     }
 
     /**
-     * Finds out what works now. A timeout says nothing about that, so it is retried and then stops a fix. It does not stop an undo,
-     * which may be what ends the timeouts.
+     * Determines what works now. A timeout is inconclusive, so it is retried and then stops a fix. It does not stop an
+     * undo, which may be what ends the timeouts.
      *
-     * @param session on the node that makes the change
+     * @param session a session on the node that makes the change
      */
     List<Baseline> before(Attempt attempt, RootSession session, Consumer<String> notes)
             throws Setback, InterruptedException {
@@ -109,7 +109,7 @@ final class Health {
                             "%s could not be tested before the change (%s), so damage to it would go unnoticed; check the load and the network of the nodes, then try again"
                                     .formatted(failure.item().what(), failure.why()));
                 }
-                notes.accept("%s fails before the change and is not verified: %s"
+                notes.accept("%s was already failing before the change and will not be verified: %s"
                         .formatted(failure.item().what(), failure.why()));
             }
         }
@@ -188,8 +188,8 @@ final class Health {
             }
             return failures.stream()
                     .findFirst()
-                    .map(failure -> "%s does not work any more: %s"
-                            .formatted(failure.item().what(), failure.why()));
+                    .map(failure ->
+                            "%s no longer works: %s".formatted(failure.item().what(), failure.why()));
         } catch (NodeException e) {
             return Optional.of(
                     "%s could not be checked: %s".formatted(before.node().name(), Clean.line(e.why(), 300)));

@@ -35,10 +35,10 @@ record HealthItem(String what, List<String> call) {
     }
 
     /**
-     * The items of one node.
+     * Returns the items of one node.
      *
-     * @param discovered what {@code health.sh} found to test; nothing in it is trusted
-     * @param bothWays whether to test from the other members as well, because they are not tested themselves
+     * @param discovered the untrusted output of the discovery in {@code health.sh}
+     * @param bothWays whether to also test from the other members, because they are not tested themselves
      */
     static List<HealthItem> all(String node, Peers peers, String discovered, boolean bothWays) {
         List<HealthItem> items = new ArrayList<>();
@@ -81,14 +81,14 @@ record HealthItem(String what, List<String> call) {
             items.add(
                     bothWays
                             ? of(
-                                    "root's login between %s and %s".formatted(self, peer.name()),
+                                    "root login between %s and %s".formatted(self, peer.name()),
                                     "test_ssh_both_ways",
                                     peer.name(),
                                     peer.address(),
                                     self,
                                     own)
                             : of(
-                                    "root's login from %s to %s".formatted(self, peer.name()),
+                                    "root login from %s to %s".formatted(self, peer.name()),
                                     "test_ssh",
                                     peer.name(),
                                     peer.address()));
@@ -104,10 +104,10 @@ record HealthItem(String what, List<String> call) {
         }
     }
 
-    /** {@code pvecm qdevice setup} logs in to every member, also to the one that it runs on. */
+    /** {@code pvecm qdevice setup} logs in to every member, including the one that it runs on. */
     static HealthItem loginToItself(Peers peers) {
         return of(
-                "root's login from %s to itself".formatted(peers.name()),
+                "root login from %s to itself".formatted(peers.name()),
                 "test_ssh",
                 peers.name(),
                 peers.address().orElse(""));

@@ -28,7 +28,11 @@ final class LegacyFail2ban {
         return command.equals(VALIDATION) || command.equals(RESTART);
     }
 
-    /** @param state the name of the run's directory on the node, which lists the services that were running before */
+    /**
+     * Returns the commands that undo the old fix.
+     *
+     * @param state the name of the run's directory on the node, which lists the services that were running before
+     */
     static List<PlannedCommand> commands(Entry.Planned entry, String state, RootSession session)
             throws NodeException, PlanException {
         if (entry.reloads().stream().noneMatch(reload -> reload.command().equals(RESTART))) {

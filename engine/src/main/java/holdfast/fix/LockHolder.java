@@ -5,14 +5,16 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Explains who holds the lock of a node, since when, and what to do about it. */
+/** Explains which run holds a node's lock, since when, and what to do about it. */
 final class LockHolder {
 
     private LockHolder() {}
 
     /**
-     * @param state {@code alive}, {@code dead} or {@code foreign}, as {@code steps.sh} tells it
-     * @param output with the holder's lines
+     * Builds the message.
+     *
+     * @param state {@code alive}, {@code dead} or {@code foreign}, as reported by {@code steps.sh}
+     * @param output the script output with the {@code @holder} lines
      */
     static String explain(String state, String output) {
         Map<String, String> holder = new HashMap<>();
@@ -23,17 +25,18 @@ final class LockHolder {
             }
         });
         String run = holder.getOrDefault("run", "?");
-        String who = "run %s of %s on %s"
+        String who = "run %s by %s on %s"
                 .formatted(run, holder.getOrDefault("operator", "?"), holder.getOrDefault("controller", "?"));
         String since = since(
                 holder.getOrDefault("since", ""),
                 NodeScript.value(output, "now").orElse(""));
         return switch (state) {
-            case "alive" -> "%s holds the lock of this node%s; wait until it has ended".formatted(who, since);
+            case "alive" -> "%s has held the lock on this node%s; wait for it to finish".formatted(who, since);
             case "dead" ->
-                "%s has left its lock%s: it died in the middle, and so did its timer. Put back what it changed, 'holdfast undo %s' or 'sh %s/%s/rollback' on the node, then try again"
+                "%s has held a stale lock%s: the run was interrupted and its rollback timer is no longer running. Roll it back with 'holdfast undo %s', or with 'sh %s/%s/rollback' on the node, then try again"
                         .formatted(who, since, run.replaceFirst("-cluster$", ""), NodeScript.BASE, run);
-            default -> "%s/lock is not a lock of holdfast: look at it, and remove it".formatted(NodeScript.BASE);
+            default ->
+                "%s/lock is not a valid holdfast lock file: inspect it, then remove it".formatted(NodeScript.BASE);
         };
     }
 

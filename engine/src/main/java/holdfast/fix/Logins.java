@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
-/** New logins, the only proof that a door is open: by this run's user and by break-glass users. */
+/** Verifies access with new logins, as this run's user and as break-glass users. */
 final class Logins {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -40,20 +40,20 @@ final class Logins {
     }
 
     /**
-     * This run's own user by a new connection, to the point of being root; empty when it worked.
+     * Logs in as this run's user over a new connection and becomes root. Returns the error, or empty on success.
      *
-     * @param until when it is of no use any more that somebody answers, as {@link System#nanoTime} tells it
+     * @param until the retry deadline, as a {@link System#nanoTime} value
      */
     Optional<String> own(Target target, long until) throws InterruptedException {
         return root(sessions, target, false, until);
     }
 
     /**
-     * A break-glass user by a new connection, with a key, to the point of being root; empty when it worked.
+     * Logs in as a break-glass user with a key and becomes root. Returns the error, or empty on success.
      *
-     * @param user other than root
-     * @param self the user that this run logs in as: the password for sudo is theirs alone
-     * @param until as above
+     * @param user a user other than root
+     * @param self this run's login user, the only one that the sudo password is used for
+     * @param until the retry deadline
      */
     Optional<String> breakGlass(Target target, String user, String self, long until) throws InterruptedException {
         Target other = target.as(user);
@@ -64,24 +64,24 @@ final class Logins {
             throws InterruptedException {
         try (RootSession session = open(sessions, target, until)) {
             if (byKey && !session.login().byKey()) {
-                return Optional.of("a password opened the door, not a key");
+                return Optional.of("the login used a password instead of a key");
             }
             RootSession.Answer answer = session.run("id -u", LIMIT, 1024);
-            return answer.ok() ? Optional.empty() : Optional.of("a script did not run as root");
+            return answer.ok() ? Optional.empty() : Optional.of("could not run a command as root");
         } catch (NodeException e) {
             return Optional.of(e.why());
         }
     }
 
-    /** A new login of this run's own user. */
+    /** Opens a new session as this run's user. */
     RootSession open(Target target, long until) throws NodeException, InterruptedException {
         return open(sessions, target, until);
     }
 
     /**
-     * A busy node, a link that is away for a moment, or an sshd that reads its files anew (it closes its socket for
-     * that, sshd(8)) does not answer or refuses the connection: that is tried again. Nothing else is: a failed login is
-     * held against our address (PerSourcePenalties, sshd_config(5)).
+     * Retries only connections that time out or are refused, as happens with a busy node, a brief link outage, or an
+     * sshd that closes its socket to reload (sshd(8)). Failed logins are not retried: sshd penalizes the source address
+     * for them (PerSourcePenalties, sshd_config(5)).
      */
     private RootSession open(Sessions sessions, Target target, long until) throws NodeException, InterruptedException {
         long reloading = nanoTime.getAsLong() + RELOADING.toNanos();
@@ -111,7 +111,7 @@ final class Logins {
         return false;
     }
 
-    /** Whether ssh on a node says that nobody answered, and not that somebody was turned away. */
+    /** Whether an ssh error from a node indicates a connection failure rather than a rejected login. */
     static boolean isSilence(String said) {
         return SILENCE.matcher(said).find();
     }

@@ -15,10 +15,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Builds the scripts that change a node from the calls of {@code steps.sh}; values are quoted, texts sent whole. */
+/**
+ * Builds the scripts that change a node from calls to {@code steps.sh}. Arguments are quoted; content is sent as
+ * here-documents.
+ */
 final class NodeScript {
 
-    /** Where the state of runs is on a node. */
+    /** The directory on a node that contains the state of all runs. */
     static final String BASE = "/var/lib/holdfast";
 
     private static final String STEPS = ScriptFile.beside(NodeScript.class, "steps.sh");
@@ -31,7 +34,7 @@ final class NodeScript {
                                     .collect(Collectors.joining("\n")))));
     private static final String RELOAD = ScriptFile.beside(NodeScript.class, "reload.sh");
 
-    /** The services that execute themselves anew when they are reloaded (PVE/Daemon.pm). */
+    /** The services that re-execute themselves on reload (PVE/Daemon.pm). */
     private static final Pattern DAEMON =
             Pattern.compile("\\b(pve-firewall|pveproxy|spiceproxy|pvedaemon|pvestatd)\\b");
 
@@ -39,10 +42,14 @@ final class NodeScript {
 
     private final StringBuilder text;
 
-    /** @param run the name of a target's state: letters, digits and dashes */
+    /**
+     * Starts a script.
+     *
+     * @param run the name of a target's state directory: letters, digits and dashes
+     */
     NodeScript(String run) {
         if (!run.matches("[A-Za-z0-9-]{1,64}")) {
-            throw new IllegalArgumentException("not a run's id: " + run);
+            throw new IllegalArgumentException("invalid run ID: " + run);
         }
         text = new StringBuilder("BASE=")
                 .append(BASE)
@@ -53,20 +60,20 @@ final class NodeScript {
     }
 
     /**
-     * The name of the directory that keeps a target's state: one node may serve a run twice, for itself and as the
-     * member that makes its cluster's changes.
+     * Returns the name of a target's state directory. A run can change a node twice: for the node itself, and as the
+     * member that applies its cluster's changes.
      */
     static String state(String run, boolean ofCluster) {
         return ofCluster ? run + "-cluster" : run;
     }
 
-    /** A call with quoted arguments. */
+    /** Appends a call with quoted arguments. */
     NodeScript call(String function, String... arguments) {
         line(function, arguments).append('\n');
         return this;
     }
 
-    /** A call with bytes on its standard input, sent as Base64. */
+    /** Appends a call with Base64-encoded content on standard input. */
     NodeScript callWithBytes(String content, String function, String... arguments) {
         return heredoc(
                 Base64.getMimeEncoder(76, new byte[] {'\n'}).encodeToString(content.getBytes(UTF_8)),
@@ -74,22 +81,22 @@ final class NodeScript {
                 arguments);
     }
 
-    /** A call with a script of ours on its standard input. */
+    /** Appends a call with a holdfast script on standard input. */
     NodeScript callWithScript(String script, String function, String... arguments) {
         return heredoc(script, function, arguments);
     }
 
-    /** Puts the rollback script where the run keeps its state. */
+    /** Stores the rollback script in the run's state directory. */
     NodeScript storeRollback() {
         return callWithScript(ROLLBACK, "store", "rollback");
     }
 
-    /** The same for a run that was cut off: where there is no room for it, the script that is there serves. */
+    /** Replaces the rollback script of an interrupted run. The existing script stays if the disk is full. */
     NodeScript renewRollback() {
         return callWithScript(ROLLBACK, "renew", "rollback");
     }
 
-    /** The script that makes services read their files, one reload after the other; empty without any. */
+    /** Returns the script that runs the reloads in order; empty if there are none. */
     static String reloads(List<Change.Reload> reloads) {
         if (reloads.isEmpty()) {
             return "";
@@ -108,7 +115,7 @@ final class NodeScript {
         return script.append("exit $status\n").toString();
     }
 
-    /** The file's number as its directory is named. */
+    /** Returns the directory name for the file with this index. */
     static String number(int index) {
         return "%03d".formatted(index);
     }
@@ -137,7 +144,7 @@ final class NodeScript {
         return text.toString();
     }
 
-    /** The value of the first line {@code @KEY VALUE} in an answer. */
+    /** Returns the value of the first {@code @KEY VALUE} line in the output. */
     static Optional<String> value(String output, String key) {
         return output.lines()
                 .filter(line -> line.startsWith("@" + key + " "))

@@ -18,18 +18,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Leaves one name of each machine, so that nothing is planned twice for it. What its names disagree on is not mended: which
- * one of them is right, a person has to say.
+ * Reduces each machine to one inventory name, so that nothing is planned twice. If its names have conflicting settings,
+ * the fix is refused and the operator must resolve the conflict.
  */
 final class OneOfEach {
 
-    /** So many keys of a policy are named; the rest is counted. */
+    /** The maximum number of policy keys to list; the rest are counted. */
     private static final int KEYS = 3;
 
     private final Scan.Result scanned;
     private final Map<String, Integer> places = new LinkedHashMap<>();
 
-    /** The name that stands for the machine, by the others. */
+    /** Maps each alias to the machine's primary name. */
     private final Map<String, String> standsFor = new LinkedHashMap<>();
 
     private OneOfEach(Scan.Result scanned) {
@@ -83,7 +83,7 @@ final class OneOfEach {
                 .toList());
     }
 
-    /** What a check found that fails under one of the names; empty where it fails under none. */
+    /** Returns the finding of a check that fails under any of the names; empty if it fails under none. */
     private Optional<Finding> agreed(String check, List<String> names, Optional<Remedy.Refused> disputed) {
         Map<String, Finding> found = new LinkedHashMap<>();
         names.forEach(name -> node(name).findings().stream()
@@ -92,7 +92,7 @@ final class OneOfEach {
         List<Finding> failed = found.values().stream()
                 .filter(finding -> finding.status() == Finding.Status.FAIL)
                 .toList();
-        // Where one name has a reason against it, that holds for the machine.
+        // A refusal under one name applies to the machine.
         Optional<Finding> worst = failed.stream()
                 .filter(finding -> finding.remedy().orElse(null) instanceof Remedy.Refused)
                 .findFirst()
@@ -109,9 +109,9 @@ final class OneOfEach {
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .map(name -> new Remedy.Refused(
-                        "%s are one machine, and under the name %s a waiver accepts this"
+                        "%s are the same machine, and this check is waived for %s"
                                 .formatted(String.join(" and ", found.keySet()), name),
-                        List.of("name all of them in the waiver, or leave %s out of it".formatted(name)),
+                        List.of("add all of these hosts to the waiver, or remove %s from it".formatted(name)),
                         Optional.empty()));
     }
 
@@ -122,12 +122,13 @@ final class OneOfEach {
         }
         String named = Plural.list(keys, KEYS);
         return Optional.of(new Remedy.Refused(
-                "%s and %s are one machine, and their policies differ in %s".formatted(alias.of(), alias.name(), named),
-                List.of("give both names the same policy, or leave one of them out with --limit"),
+                "%s and %s are the same machine, but their policies differ in %s"
+                        .formatted(alias.of(), alias.name(), named),
+                List.of("assign both hosts the same policy, or exclude one with --limit"),
                 Optional.empty()));
     }
 
-    /** The keys in which two policies differ, in the order of the reference. */
+    /** Returns the keys in which two policies differ, in the order of the policy reference. */
     static List<String> differences(Policy one, Policy other) {
         List<String> left = Policies.canonical(one);
         List<String> right = Policies.canonical(other);

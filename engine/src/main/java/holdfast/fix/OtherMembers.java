@@ -13,12 +13,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Extends fixes to the cluster members that pass, for checks that ask for it ({@link Check.OnAllMembers}). */
+/** Extends fixes to cluster members that pass, for checks that require it ({@link Check.OnAllMembers}). */
 final class OtherMembers {
 
     private OtherMembers() {}
 
-    /** The passed findings that have a remedy nevertheless, by node name. */
+    /** Returns the passed findings that still have a remedy, by node name. */
     static Map<String, List<Finding>> of(Scan.Result scanned, List<Check<?>> checks) {
         Map<String, List<Finding>> found = new HashMap<>();
         for (Check<?> check : checks) {

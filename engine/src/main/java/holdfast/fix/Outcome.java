@@ -3,10 +3,10 @@ package holdfast.fix;
 import holdfast.journal.Entry;
 
 /**
- * What became of one target.
+ * The result for one target.
  *
- * @param plan what was to be done
- * @param state what came of it
+ * @param plan the planned change
+ * @param state the final state
  * @param message one sentence
  */
 public record Outcome(TargetPlan plan, Entry.State state, String message) {

@@ -9,21 +9,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A node among the other members of its cluster.
+ * A node and the other members of its cluster.
  *
- * @param name its own name in the cluster
- * @param address the address that members reach it under; empty where it is not known
- * @param others the other members that are online, in a ring that begins behind this node
+ * @param name the node's name in the cluster
+ * @param address the address at which members reach it; empty if unknown
+ * @param others the other online members, in ring order starting after this node
  */
 public record Peers(String name, Optional<String> address, List<Peer> others) {
 
     /** Another member and its address. */
     public record Peer(String name, String address) {}
 
-    /** No cluster, or none that is known. */
+    /** A standalone node, or one whose cluster is unknown. */
     public static final Peers NONE = new Peers("", Optional.empty(), List.of());
 
-    /** So many logins prove that members reach each other; sshd's MaxStartups begins to refuse at ten. */
+    /** Enough logins to verify that members reach each other; sshd's MaxStartups starts refusing at ten. */
     private static final int ASKED = 8;
 
     public Peers {
@@ -54,7 +54,7 @@ public record Peers(String name, Optional<String> address, List<Peer> others) {
                 : NONE;
     }
 
-    /** Node names are host names without dots (pve-cluster); anything else does not go into a command. */
+    /** Node names are host names without dots (pve-cluster); no other value is passed to a command. */
     static boolean isNodeName(String name) {
         return Names.isNodeName(name);
     }

@@ -4,11 +4,11 @@ import holdfast.run.Alias;
 import java.util.List;
 
 /**
- * What a fix is going to do to a fleet; shown, and applied as it was shown.
+ * The changes that a fix will make; applied exactly as shown.
  *
  * @param targets nodes in inventory order, then clusters
- * @param refusals what is not mended, and why
- * @param aliases the nodes that are another one's machine, which is changed once
+ * @param refusals what is not fixed, and why
+ * @param aliases the hosts that refer to the same machine as another host; the machine is changed once
  */
 public record Plan(List<TargetPlan> targets, List<Refusal> refusals, List<Alias> aliases) {
 
@@ -18,7 +18,7 @@ public record Plan(List<TargetPlan> targets, List<Refusal> refusals, List<Alias>
         refusals = List.copyOf(refusals);
     }
 
-    /** The targets with something to do. */
+    /** Returns the targets that have changes. */
     public List<TargetPlan> changing() {
         return targets.stream().filter(TargetPlan::changes).toList();
     }

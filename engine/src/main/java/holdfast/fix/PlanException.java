@@ -2,12 +2,12 @@ package holdfast.fix;
 
 import java.util.List;
 
-/** A plan cannot be made as proposed. */
+/** Thrown when a proposed plan cannot be created. */
 final class PlanException extends Exception {
     private static final long serialVersionUID = 1L;
     private final transient Trouble trouble;
 
-    /** Why a plan cannot be made, and what to do about it. */
+    /** Why a plan cannot be created, and what to do about it. */
     record Trouble(String why, List<String> instead) {
         Trouble {
             instead = List.copyOf(instead);

@@ -5,14 +5,14 @@ import holdfast.result.Finding;
 import java.time.Duration;
 
 /**
- * A failed check that a plan mends, and by which the plan is judged.
+ * A failed check that a plan fixes, and that verifies the plan.
  *
  * @param check the check
- * @param finding what it found before
- * @param node where it was found, by its inventory name
+ * @param finding its result before the fix
+ * @param node the inventory name of the node where it failed
  * @param guarded whether its remedy can cut off access
- * @param judgedFirst whether it can be asked before anything takes effect
- * @param settle how long its effect may take
+ * @param judgedFirst whether it can be evaluated before anything takes effect
+ * @param settle how long the fix may need to take effect
  */
 public record PlannedCheck(
         Check<?> check, Finding finding, String node, boolean guarded, boolean judgedFirst, Duration settle) {}

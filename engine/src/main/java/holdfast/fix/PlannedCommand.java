@@ -8,10 +8,10 @@ import java.util.List;
  *
  * @param command POSIX shell text
  * @param purpose what it does, in the imperative
- * @param undo what takes it back
+ * @param undo the command that reverses it
  * @param touches the files that it replaces
- * @param limit how long it may take
- * @param guarded whether it can cut off access, and so waits for the timer
+ * @param limit its timeout
+ * @param guarded whether it can cut off access, and so runs only after the rollback timer is armed
  */
 public record PlannedCommand(
         String command, String purpose, String undo, List<String> touches, Duration limit, boolean guarded) {

@@ -8,17 +8,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One file that a fix replaces, with its text at each stage. The diff that the operator sees is made from the same
- * texts that are written.
+ * A file that a fix replaces, with its content at each stage. The diff is generated from the same content that is
+ * written.
  *
- * @param path where it is on the node, with symbolic links followed
- * @param named the path as the check names it; differs where it is a symbolic link
- * @param before its text when it was planned; empty where there was no file, or where {@code keptOnNode}
- * @param staged its text before anything may take effect
- * @param after its text at the end; empty where the file is to go, or where a command makes it
- * @param beforeDigest the SHA-256 of its bytes when it was planned; {@code absent} where there was no file
- * @param mode the octal mode of a file that is new
- * @param keptOnNode whether its content never leaves the node; a command replaces it, and only the node keeps a copy
+ * @param path the path on the node, with symbolic links resolved
+ * @param named the path that the check uses; differs for a symbolic link
+ * @param before the content at planning time; empty if the file did not exist or if {@code keptOnNode}
+ * @param staged the content before anything may take effect
+ * @param after the final content; empty if the file is removed or a command creates it
+ * @param beforeDigest the SHA-256 at planning time; {@code absent} if the file did not exist
+ * @param mode the octal mode for a new file
+ * @param keptOnNode whether the content never leaves the node: a command replaces it, and the only backup is on the
+ *     node
  */
 public record PlannedFile(
         String path,
@@ -30,13 +31,13 @@ public record PlannedFile(
         String mode,
         boolean keptOnNode) {
 
-    /** What a node answers for the digest of a file that is not there. */
+    /** The digest that a node reports for a missing file. */
     public static final String ABSENT = "absent";
 
     /** pmxcfs refuses larger files with EFBIG (pve-cluster, memdb.h). */
     static final int LIMIT = 1024 * 1024;
 
-    /** Whether the file is a part of the cluster file system: no owners and modes of its own. */
+    /** Whether the file is on the cluster file system, which has no per-file owners or modes. */
     boolean onClusterFileSystem() {
         return path.startsWith("/etc/pve/");
     }
@@ -46,7 +47,7 @@ public record PlannedFile(
         return !keptOnNode && !staged.equals(before);
     }
 
-    /** Whether writing it is what makes it take effect. */
+    /** Whether the file takes effect as soon as it is written. */
     boolean live() {
         return !keptOnNode && !after.equals(staged);
     }
@@ -61,7 +62,7 @@ public record PlannedFile(
         return WithdrawnContent.in(before).isEmpty();
     }
 
-    /** The lock directory of Proxmox's own writers for it (pve-cluster, cfs_lock); empty where there is none. */
+    /** Returns the lock directory that Proxmox VE uses for the file (pve-cluster, cfs_lock); empty if there is none. */
     String clusterLock() {
         if (path.equals("/etc/pve/firewall/cluster.fw")) {
             return "firewall-cluster";
@@ -88,7 +89,7 @@ public record PlannedFile(
         String from = before.isPresent() ? name : "/dev/null";
         String to = after.isPresent() ? name : "/dev/null";
         List<String> diff = UnifiedDiffUtils.generateUnifiedDiff(from, to, old, DiffUtils.diff(old, lines(after)), 3);
-        // An empty file that comes or goes has no lines to show, and is a change all the same.
+        // Creating or removing an empty file is a change with no lines to show.
         return diff.isEmpty() ? List.of("--- " + from, "+++ " + to) : diff;
     }
 
@@ -102,10 +103,10 @@ public record PlannedFile(
         if (ended) {
             return lines;
         }
-        // As diff(1) tells it, so that a file without its last line feed is not shown as one with it.
+        // Mark a missing final newline, as diff(1) does.
         return java.util.stream.Stream.concat(
                         lines.stream().limit(lines.size() - 1L),
-                        java.util.stream.Stream.of(lines.get(lines.size() - 1) + "   (no line feed at the end)"))
+                        java.util.stream.Stream.of(lines.get(lines.size() - 1) + "   (no newline at end of file)"))
                 .toList();
     }
 }

@@ -33,8 +33,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Makes one plan per node, and one per cluster, by merging the remedies of the failed checks and applying their edits to the
- * texts of the files. Changes nothing.
+ * Creates one plan per node and one per cluster by merging the remedies of the failed checks and applying their edits
+ * to the file contents. Changes nothing.
  */
 public final class Planner {
 
@@ -45,8 +45,10 @@ public final class Planner {
     private final int forks;
 
     /**
+     * Creates a planner.
+     *
      * @param checks the selected checks
-     * @param forks how many nodes are asked at the same time
+     * @param forks how many nodes are queried in parallel
      */
     public Planner(Sessions sessions, List<Check<?>> checks, Templates templates, int forks) {
         this.sessions = sessions;
@@ -56,7 +58,11 @@ public final class Planner {
         this.forks = forks;
     }
 
-    /** @throws InterruptedException when the thread is interrupted; nothing was changed */
+    /**
+     * Plans the fixes for a scan.
+     *
+     * @throws InterruptedException if the thread is interrupted; nothing was changed
+     */
     public Plan plan(Scan.Result scanned) throws InterruptedException {
         List<Refusal> refusals = new ArrayList<>();
         List<Draft> drafts = Drafts.of(OneOfEach.of(scanned), checks, refusals);
@@ -83,18 +89,20 @@ public final class Planner {
                     draft,
                     refusals,
                     new Trouble(
-                            "%s could not be asked again: %s"
+                            "failed to query %s for the plan: %s"
                                     .formatted(executor.target().name(), Clean.line(e.why(), 500)),
                             List.of("scan again")));
         } catch (PlanException e) {
             return refused(draft, refusals, e.trouble());
         } catch (ProblemsException e) {
-            // A mistake in the user's own templates: the same for every node.
+            // An error in the user's templates affects every node.
             throw e;
         } catch (RuntimeException e) {
-            // A bug of ours that this node has met must not cost the others their plan.
+            // A bug on one node must not prevent planning for the others.
             return refused(
-                    draft, refusals, new Trouble("this is a bug of holdfast: " + e, List.of("please report it")));
+                    draft,
+                    refusals,
+                    new Trouble("internal error in holdfast: " + e, List.of("please report this bug")));
         }
     }
 
@@ -193,7 +201,7 @@ public final class Planner {
     }
 
     private static void add(Map<String, List<Change>> ofPath, String path, Change change) throws PlanException {
-        // The same words as in PATH: nothing that a shell or a terminal could take for something else.
+        // Allow only the characters in PATH: nothing that a shell or terminal could interpret.
         if (!RemoteFiles.PATH.matcher(path).matches() || path.contains("/../") || path.endsWith("/..")) {
             throw new PlanException(
                     "'%s' is not a path that holdfast writes to".formatted(path), "report this as a bug");
@@ -221,28 +229,29 @@ public final class Planner {
                 }
             }
             if (text.isPresent() && text.get().getBytes(UTF_8).length > PlannedFile.LIMIT) {
-                throw new PlanException("%s would become larger than 1 MiB".formatted(path), "make it smaller");
+                throw new PlanException(
+                        "%s would exceed the size limit of 1 MiB".formatted(path), "reduce the size of the file");
             }
             if (changes.stream().filter(Change.WriteFile.class::isInstance).count() > 1) {
-                throw new PlanException("two checks want to own %s".formatted(path), "report this as a bug");
+                throw new PlanException("two checks would both overwrite %s".formatted(path), "report this as a bug");
             }
             Optional<WithdrawnContent> withdrawn = WithdrawnContent.in(text);
             if (withdrawn.isPresent()) {
                 throw new PlanException(
                         "%s would be written in a version that %s"
                                 .formatted(path, withdrawn.get().harm()),
-                        "your template is a copy of a withdrawn one: remove it, or base it on the current one");
+                        "your template is a copy of a withdrawn version: remove it, or base it on the current version");
             }
             return new PlannedFile(look.real(), path, look.text(), staged, text, look.digest(), "0644", false);
         } catch (EditException e) {
-            throw new PlanException("%s cannot be edited: %s".formatted(path, e.why()), "look at %s".formatted(path));
+            throw new PlanException("%s cannot be edited: %s".formatted(path, e.why()), "inspect %s".formatted(path));
         }
     }
 
     private static Look found(Map<String, Look> looks, String path) throws PlanException {
         Look look = looks.get(path);
         if (look == null) {
-            throw new PlanException("%s was not read".formatted(path), "scan again");
+            throw new PlanException("%s could not be read".formatted(path), "scan again");
         }
         return look;
     }

@@ -48,7 +48,7 @@ final class Preconditions {
                 kept.add(proposal);
             }
         }
-        // From a console or by a local process nobody can tell who is kept out.
+        // A local process cannot detect an SSH lockout.
         Optional<Scan.Seen> local = draft.verifiedOn().stream()
                 .filter(seen -> seen.assignment().target().local())
                 .findFirst();
@@ -67,7 +67,8 @@ final class Preconditions {
 
     private static Trouble isLocal(Target target) {
         return new Trouble(
-                "%s is this machine, reached without SSH: a new login cannot be proved".formatted(target.name()),
+                "%s is this machine and is not accessed over SSH, so a new login cannot be verified"
+                        .formatted(target.name()),
                 List.of("run holdfast from another machine, over SSH"));
     }
 
@@ -82,7 +83,7 @@ final class Preconditions {
         };
     }
 
-    /** The users that must still get in afterwards: the policy's, or this run's own where it names none. */
+    /** Returns the users that must still be able to log in: those in the policy, or else this run's user. */
     private static List<String> breakGlassUsers(Policy policy, String self) {
         return policy.sshd().breakGlass().isEmpty()
                 ? List.of(self)
@@ -99,11 +100,11 @@ final class Preconditions {
         List<String> users = breakGlassUsers(policy, self);
         if (users.stream().allMatch("root"::equals)) {
             return Optional.of(new Trouble(
-                    "no break-glass login was proved on %s: root is the only way in, and root's authorized_keys lives on /etc/pve, which a stopped or hung pve-cluster takes away"
+                    "no break-glass login was verified on %s: only root can log in, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs"
                             .formatted(target.name()),
                     List.of(
-                            "make a user with an own key in /home and the right to become root: adduser ops; put the key into ~ops/.ssh/authorized_keys; echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops",
-                            "name the user in the policy: sshd: { break_glass: [ops] }")));
+                            "create a user with a key under /home and sudo access: adduser ops; add the key to ~ops/.ssh/authorized_keys; echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops",
+                            "add the user to the policy: sshd: { break_glass: [ops] }")));
         }
         for (String user : users) {
             if (user.equals("root")) {
@@ -118,10 +119,11 @@ final class Preconditions {
             }
             if (trouble.isPresent()) {
                 return Optional.of(new Trouble(
-                        "no break-glass login was proved on %s: %s cannot log in by key and become root there: %s"
+                        "no break-glass login was verified on %s: %s cannot log in with a key and become root: %s"
                                 .formatted(target.name(), user, Clean.line(trouble.get(), 400)),
-                        List.of("let %s in by a key that this machine has, with NOPASSWD in sudoers, then try again"
-                                .formatted(user))));
+                        List.of(
+                                "authorize one of this machine's SSH keys for %s, set NOPASSWD in sudoers, then try again"
+                                        .formatted(user))));
             }
         }
         return Optional.empty();
@@ -133,7 +135,7 @@ final class Preconditions {
                 : new LoginUsed("root", false);
     }
 
-    /** A change of the whole cluster is proved on every member; one that cannot be asked may be cut off unseen. */
+    /** A cluster-wide change is verified on every member; one that is not queried could be locked out unnoticed. */
     private static Optional<Trouble> everyMember(Draft draft) {
         Set<String> read = new HashSet<>();
         Set<String> wanted = new LinkedHashSet<>();
@@ -148,8 +150,8 @@ final class Preconditions {
         return wanted.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Trouble(
-                        "it would take effect on %s too, where this run cannot prove that access holds"
+                        "the change would also affect %s, where this run cannot verify access"
                                 .formatted(String.join(", ", wanted)),
-                        List.of("select every member of the cluster, and make sure that each can be reached")));
+                        List.of("select all cluster members and make sure that each is reachable")));
     }
 }

@@ -21,12 +21,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Proves a change by its effect: asks the checks again and logs in anew, each time by new connections, since the session
- * that made the change proves nothing.
+ * Verifies a change by re-running the checks and logging in again. Always uses new connections, because the session
+ * that made the change does not show that access still works.
  */
 final class Proof {
 
-    /** So many members of a cluster are asked at the same time. */
+    /** The number of cluster members that are queried in parallel. */
     private static final int SIDE_BY_SIDE = 16;
 
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(2);
@@ -35,7 +35,11 @@ final class Proof {
     private final Health health;
     private final Duration confirm;
 
-    /** @param confirm how long the node waits for the confirmation before it puts everything back */
+    /**
+     * Creates a verifier.
+     *
+     * @param confirm how long the node waits for confirmation before it rolls back
+     */
     Proof(Logins logins, Health health, Duration confirm) {
         this.health = health;
         this.logins = logins;
@@ -43,7 +47,7 @@ final class Proof {
     }
 
     /**
-     * Proves a change, or says by a {@link Setback} why it cannot be.
+     * Verifies a change, or throws a {@link Setback} with the reason.
      *
      * @param healthy what worked before the change
      */
@@ -54,7 +58,7 @@ final class Proof {
         List<PlannedCheck> others =
                 plan.checks().stream().filter(check -> !check.guarded()).toList();
         if (plan.guarded()) {
-            // The effect first: a login before the rules are in force would prove nothing.
+            // Wait for the change to take effect: a login before the rules are active verifies nothing.
             lookAgain(attempt, guarded);
             if (guarded.isEmpty()) {
                 takesEffect(attempt);
@@ -63,7 +67,7 @@ final class Proof {
             health.after(attempt, healthy);
             Duration settling = longest(others);
             if (!others.isEmpty() && settling.compareTo(attempt.left()) > 0) {
-                // Access is proved; what is left may take its time.
+                // Access is verified, so the remaining checks can have a longer window.
                 attempt.step("arm the way back again");
                 try (RootSession session = logins.open(attempt.target, attempt.answerBy)) {
                     attempt.arm(session, Applier.SETTLING, Applier.CONFIRMING, settling.plus(confirm));
@@ -81,8 +85,8 @@ final class Proof {
     }
 
     /**
-     * Where no check tells when a change is in force, as in an undo, it is waited for: Proxmox's firewall reads its
-     * files every ten seconds (pve-firewall(8)), sshd needs a moment.
+     * Waits for the change to take effect when no check can detect it, as in an undo. The Proxmox VE firewall reads its
+     * files every ten seconds (pve-firewall(8)), and sshd needs a moment.
      */
     private void takesEffect(Attempt attempt) throws Setback, InterruptedException {
         attempt.step("wait until it takes effect");
@@ -103,7 +107,7 @@ final class Proof {
         attempt.hasTime();
     }
 
-    /** Who cannot get into a node any more: this run's own user, or a break-glass user. */
+    /** Returns an error if this run's user or a break-glass user can no longer log in to the node. */
     private Optional<String> keptOut(Assignment assignment, long until) throws InterruptedException {
         Target target = assignment.target();
         Optional<String> trouble = logins.own(target, until);
@@ -117,21 +121,21 @@ final class Proof {
             Optional<String> shut =
                     logins.breakGlass(target, user, target.user().orElse(""), until);
             if (shut.isPresent()) {
-                return Optional.of("the break-glass user %s cannot get into %s any more: %s"
+                return Optional.of("break-glass user %s can no longer log in to %s: %s"
                         .formatted(user, target.name(), Clean.line(shut.get(), 500)));
             }
         }
         return Optional.empty();
     }
 
-    /** Asks the checks again, each time by new connections, until all pass or their time is over. */
+    /** Re-runs the checks over new connections until all pass or time runs out. */
     private void lookAgain(Attempt attempt, List<PlannedCheck> checks) throws Setback, InterruptedException {
         if (checks.isEmpty()) {
             return;
         }
         attempt.step("check again");
         Optional<String> trouble = stillFailing(attempt, checks);
-        // From the first answer on: that one may have kept us waiting.
+        // Count from the first response, which may have been slow.
         long settled = System.nanoTime() + longest(checks).toNanos();
         while (trouble.isPresent()) {
             if (System.nanoTime() > settled || attempt.left().compareTo(Attempt.MARGIN) < 0) {
@@ -143,9 +147,9 @@ final class Proof {
     }
 
     /**
-     * What fails still, and may pass in a moment.
+     * Returns a failure that may still clear.
      *
-     * @throws Setback when somebody cannot log in: that is not tried a second time, since sshd counts it
+     * @throws Setback if a login fails; it is not retried, because sshd counts failed logins
      */
     private Optional<String> stillFailing(Attempt attempt, List<PlannedCheck> checks)
             throws Setback, InterruptedException {
@@ -191,12 +195,12 @@ final class Proof {
         }
     }
 
-    /** Something that is asked of a node; empty when all is well. */
+    /** A test of one node; returns an error, or empty on success. */
     private interface Question {
         Optional<String> ask(Assignment assignment) throws InterruptedException;
     }
 
-    /** Asks all nodes side by side: the members of a large cluster share one confirmation window. */
+    /** Tests all nodes in parallel, because the members of a large cluster share one confirmation window. */
     private static Map<String, Optional<String>> onEach(List<Assignment> nodes, Question question)
             throws InterruptedException {
         List<Optional<String>> all = SideBySide.map(SIDE_BY_SIDE, nodes, question::ask);
@@ -226,7 +230,7 @@ final class Proof {
         List<Judge.Read> members = nodes.stream()
                 .map(node -> new Judge.Read(
                         node.target().name(),
-                        sources.getOrDefault(node.target().name(), Reading.unknown("it was not read")),
+                        sources.getOrDefault(node.target().name(), Reading.unknown("no data was collected")),
                         node.policy()))
                 .toList();
         return trouble(
@@ -248,7 +252,8 @@ final class Proof {
                     var whole) ->
                 Optional.of("%s still fails on %s: %s".formatted(check.id(), where, Clean.line(because, 500)));
             case Verdict.Unknown(var because, var evidence) ->
-                Optional.of("%s cannot be told on %s: %s".formatted(check.id(), where, Clean.line(because, 500)));
+                Optional.of(
+                        "%s could not be evaluated on %s: %s".formatted(check.id(), where, Clean.line(because, 500)));
         };
     }
 
@@ -259,7 +264,7 @@ final class Proof {
                 .orElse(Duration.ZERO);
     }
 
-    /** What has to be read for checks. */
+    /** Returns the probe commands that the checks need. */
     static List<ProbeCommand> commands(List<PlannedCheck> checks, Policy policy) {
         return checks.stream()
                 .flatMap(planned -> planned.check().probe(policy).commands())

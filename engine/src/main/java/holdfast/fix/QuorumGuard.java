@@ -12,25 +12,25 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Whether a member of a cluster may be touched now, by the same rules as {@code holdfast quorum --without} it: it is
- * quorate, nothing is wrong with how it sees the cluster, and the others keep quorum should it be lost. It is asked
- * alone, just before it is changed: corosync's count is the whole partition's. What cannot be told keeps the gate shut.
+ * Decides whether a cluster member may be changed now, by the rules of {@code holdfast quorum --without}: it is
+ * quorate, its view of the cluster is healthy, and the others keep quorum if it is lost. Only that member is queried,
+ * just before the change, because corosync's count covers the entire partition. An unknown result blocks the change.
  */
 final class QuorumGuard {
 
     private QuorumGuard() {}
 
-    /** What a change can cost the cluster. */
+    /** What a change puts at risk. */
     enum Stake {
-        /** It writes to {@code /etc/pve} alone. */
+        /** The change only writes to {@code /etc/pve}. */
         NOTHING,
-        /** It lets a service of the node read its files anew; corosync is none of them. */
+        /** The change reloads a service other than corosync. */
         SERVICE,
         /** The node's vote. */
         MEMBER
     }
 
-    /** What has to be read for it. */
+    /** Returns the probe commands for the decision. */
     static List<ProbeCommand> commands(Stake stake) {
         return Stream.concat(
                         MemberState.PROBE.commands(),
@@ -46,7 +46,7 @@ final class QuorumGuard {
                 : Map.of();
     }
 
-    /** The name of the node's cluster; empty when it is standalone, or when that is not known. */
+    /** Returns the name of the node's cluster; empty if the node is standalone or the name is unknown. */
     static Optional<String> cluster(Source source) {
         return MemberState.PROBE.read(source) instanceof Reading.Known<MemberState>(var state)
                 ? state.membership()
@@ -56,14 +56,14 @@ final class QuorumGuard {
     }
 
     /**
-     * Why the node must not be touched now; empty when it may be.
+     * Returns why the node must not be changed now; empty if it may be.
      *
-     * @param stake what the change can cost
+     * @param stake what the change puts at risk
      */
     static Optional<String> blocked(Source source, Stake stake) {
         return switch (MemberState.PROBE.read(source)) {
             case Reading.Unknown<MemberState>(var why) ->
-                Optional.of("it is not known whether this node is in a cluster: " + why);
+                Optional.of("could not determine whether this node is in a cluster: " + why);
             case Reading.Known<MemberState>(var state) ->
                 !state.clustered()
                         ? Optional.empty()

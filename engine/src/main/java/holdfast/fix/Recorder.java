@@ -3,10 +3,14 @@ package holdfast.fix;
 import holdfast.journal.Entry;
 import holdfast.journal.JournalException;
 
-/** Where a run is recorded; an entry is on the disk when {@link #add} returns. */
+/** Records a run. An entry is on disk when {@link #add} returns. */
 @FunctionalInterface
 public interface Recorder {
 
-    /** @throws JournalException when it cannot be recorded: what it announces must not be done */
+    /**
+     * Records an entry.
+     *
+     * @throws JournalException if it cannot be recorded; the action must then not be performed
+     */
     void add(Entry entry) throws JournalException;
 }

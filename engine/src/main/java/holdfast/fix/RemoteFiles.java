@@ -24,7 +24,11 @@ final class RemoteFiles {
 
     private RemoteFiles() {}
 
-    /** @param digest {@link PlannedFile#ABSENT} where there is no file */
+    /**
+     * The state of a file on a node.
+     *
+     * @param digest {@link PlannedFile#ABSENT} if the file does not exist
+     */
     record Look(String real, String digest, Optional<String> text) {}
 
     static Map<String, Look> look(RootSession session, Set<String> shown, Set<String> kept)
@@ -43,9 +47,9 @@ final class RemoteFiles {
             }
             if (!PATH.matcher(real.get()).matches()) {
                 throw new PlanException(
-                        "%s leads to %s, which is not a path that holdfast writes to"
+                        "%s resolves to %s, which is not a path that holdfast writes to"
                                 .formatted(path.get(), Clean.line(real.get(), 200)),
-                        "look at the symbolic link");
+                        "check the symbolic link");
             }
             switch (kind.get()) {
                 case "absent" -> looks.put(path.get(), new Look(real.get(), PlannedFile.ABSENT, Optional.empty()));
@@ -64,7 +68,7 @@ final class RemoteFiles {
                     throw new PlanException(
                             "%s is not a file that can be replaced: %s"
                                     .formatted(path.get(), Clean.line(kind.get(), 100)),
-                            "look at it on the node");
+                            "inspect the file on the node");
             }
         }
         return looks;
@@ -76,7 +80,7 @@ final class RemoteFiles {
                     .decode(ByteBuffer.wrap(Base64.getDecoder().decode(base64)))
                     .toString();
         } catch (CharacterCodingException | IllegalArgumentException e) {
-            throw new PlanException("%s is not text in UTF-8".formatted(path), "look at it on the node");
+            throw new PlanException("%s is not valid UTF-8 text".formatted(path), "inspect the file on the node");
         }
     }
 }

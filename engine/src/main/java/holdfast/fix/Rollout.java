@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Applies a plan to a fleet: the first node alone, then batch after batch; never two nodes of one cluster at the same
- * time; each cluster's own changes after those of its nodes. Stops when more have failed than was allowed.
+ * Applies a plan to a fleet: first one canary node, then batch by batch. Never changes two members of a cluster at the
+ * same time, and applies cluster-wide changes after node changes. Stops when the failure limit is exceeded.
  */
 public final class Rollout {
 
@@ -35,15 +35,17 @@ public final class Rollout {
     private final AtomicInteger failures = new AtomicInteger();
 
     /**
-     * @param run the run's id
-     * @param operator who ordered it
-     * @param controller the machine that it is ordered from
-     * @param serial the batches
-     * @param maxFail how many nodes may fail before the rest is left alone
-     * @param forks how many clusters and standalone nodes are changed at the same time
-     * @param confirm how long a node waits for the confirmation before it puts everything back
-     * @param ignoreQuorum clusters whose quorum gate the operator has opened by name
-     * @param clustersFirst whether the clusters' own changes go before those of nodes, as an undo wants it
+     * The settings of a rollout.
+     *
+     * @param run the run ID
+     * @param operator the user who started the run
+     * @param controller the machine that it was started on
+     * @param serial the batch sizes
+     * @param maxFail how many nodes may fail before the rest are skipped
+     * @param forks how many clusters and standalone nodes are changed in parallel
+     * @param confirm how long a node waits for confirmation before it rolls back
+     * @param ignoreQuorum the clusters for which the operator disabled the quorum check
+     * @param clustersFirst whether cluster-wide changes precede node changes, as in an undo
      */
     public record Settings(
             String run,
@@ -60,7 +62,11 @@ public final class Rollout {
         }
     }
 
-    /** @param journal is told of everything before it is done */
+    /**
+     * Creates a rollout.
+     *
+     * @param journal records every action before it is performed
+     */
     public Rollout(Sessions sessions, Settings settings, Recorder journal, Watcher watcher) {
         this.settings = settings;
         this.journal = journal;
@@ -77,15 +83,15 @@ public final class Rollout {
     }
 
     /**
-     * Applies the targets of a plan that have something to do.
+     * Applies the targets that have changes.
      *
-     * @return an outcome for each of them, in the plan's order
-     * @throws JournalException when the plan cannot be recorded; nothing was changed
+     * @return an outcome for each, in plan order
+     * @throws JournalException if the plan cannot be recorded; nothing was changed
      */
     public List<Outcome> run(Plan plan) throws JournalException {
         if (plan.changing().stream().map(TargetPlan::target).distinct().count()
                 != plan.changing().size()) {
-            throw new IllegalStateException("two targets of a plan share a name");
+            throw new IllegalStateException("the plan has two targets with the same name");
         }
         record(plan);
         Map<String, Outcome> outcomes = new LinkedHashMap<>();
@@ -119,7 +125,7 @@ public final class Rollout {
                 .toList();
     }
 
-    /** Records what would be done: all that a dry run does. */
+    /** Records the plan without applying it, as in a dry run. */
     public boolean record(Plan plan) throws JournalException {
         for (TargetPlan target : plan.changing()) {
             journal.add(entry(target));
@@ -131,11 +137,11 @@ public final class Rollout {
         more.forEach(outcome -> all.put(outcome.plan().target(), outcome));
     }
 
-    /** Nodes of one cluster one after the other, clusters side by side. */
+    /** Changes the members of a cluster sequentially, and different clusters in parallel. */
     private List<Outcome> lanes(List<TargetPlan> targets, int allowed) {
         Map<String, List<TargetPlan>> lanes = new LinkedHashMap<>();
         for (TargetPlan target : targets) {
-            // Clusters of one name share a lane: rather too careful than two members at a time.
+            // Clusters with the same name share a lane, to be sure that two members are never changed at once.
             lanes.computeIfAbsent(target.lane(), unused -> new ArrayList<>()).add(target);
         }
         if (lanes.isEmpty()) {
@@ -156,13 +162,13 @@ public final class Rollout {
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {
-            throw new IllegalStateException("the rollout is stopped through stop()", e);
+            throw new IllegalStateException("unexpected interrupt: use stop() to stop a rollout", e);
         } finally {
             threads.shutdown();
         }
     }
 
-    /** A member of which it is not known how it is must be looked at before the next one of its cluster is touched. */
+    /** After an unconfirmed rollback, the remaining members of that cluster are skipped. */
     private List<Outcome> oneByOne(List<TargetPlan> lane, int allowed) {
         List<Outcome> outcomes = new ArrayList<>();
         boolean lost = false;
@@ -192,7 +198,7 @@ public final class Rollout {
         try {
             journal.add(new Entry.Finished(time.instant(), target.target(), outcome.state(), outcome.message()));
         } catch (JournalException e) {
-            // The node tells the truth when it is asked; without a journal nothing more is begun.
+            // The node still has the actual state. Without a journal, no more targets are started.
             stopped.set(true);
             return new Outcome(target, outcome.state(), outcome.message() + "; " + e.why());
         }
@@ -201,18 +207,18 @@ public final class Rollout {
 
     private final Map<Thread, String> current = new java.util.concurrent.ConcurrentHashMap<>();
 
-    /** Begins nothing more and interrupts what is under way, which then puts everything back. */
+    /** Starts no more targets and interrupts those in progress, which then roll back. */
     public void stop() {
         stopped.set(true);
         current.keySet().forEach(Thread::interrupt);
     }
 
-    /** The targets that are under way. */
+    /** Returns the targets in progress. */
     public List<String> underWay() {
         return List.copyOf(current.values());
     }
 
-    /** Whether the rest was left alone. */
+    /** Whether the remaining targets were skipped. */
     public boolean wasStopped() {
         return stopped.get();
     }

@@ -19,21 +19,25 @@ public record Serial(List<Share> steps) {
     /** One batch of all nodes. */
     public static final Serial ALL = new Serial(List.of());
 
-    /** @throws IllegalArgumentException with a sentence that names what is wrong */
+    /**
+     * Parses batch sizes.
+     *
+     * @throws IllegalArgumentException with a message for the user
+     */
     public static Serial parse(String text) {
         List<Share> steps = new ArrayList<>();
         for (String step : text.split(",", -1)) {
             Share share = Share.parse(step.strip());
             if (share.of(100) < 1 && !share.percent()) {
                 throw new IllegalArgumentException(
-                        "a batch has at least one node, not '%s'".formatted(Clean.line(step, 40)));
+                        "invalid batch size '%s': must be at least 1".formatted(Clean.line(step, 40)));
             }
             steps.add(share);
         }
         return new Serial(steps);
     }
 
-    /** Cuts a list into its batches. */
+    /** Splits a list into batches. */
     public <T> List<List<T>> batches(List<T> all) {
         List<List<T>> batches = new ArrayList<>();
         int from = 0;

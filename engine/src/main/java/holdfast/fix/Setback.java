@@ -1,8 +1,8 @@
 package holdfast.fix;
 
 /**
- * Why a step did not succeed; {@code refused} while nothing on the node had been changed, {@code certain} where it
- * cannot come from the rollback, however late it is told.
+ * Thrown when a step fails. {@code refused} means that nothing on the node had been changed yet; {@code certain} means
+ * that the rollback cannot be the cause, however late the failure is reported.
  */
 final class Setback extends Exception {
     private static final long serialVersionUID = 1L;

@@ -6,24 +6,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Everything that is going to be done to one node, or once to one cluster.
+ * All planned changes to one node or one cluster.
  *
  * @param target the node's name, or {@code cluster NAME}
- * @param cluster the cluster's name where it is done once for all of its members
- * @param inCluster the cluster that {@code executor} is a member of; empty where it stands alone
- * @param executor the node on which it is done
- * @param verifiedOn the nodes on which its effect is verified: the node itself, or every member
+ * @param cluster the cluster's name, for a cluster-wide change
+ * @param inCluster the cluster of {@code executor}; empty for a standalone node
+ * @param executor the node that applies the change
+ * @param verifiedOn the nodes on which it is verified: the node itself, or every member
  * @param peers the cluster that {@code executor} belongs to
  * @param guarded whether it can cut off access
- * @param checks the failed checks that it mends
- * @param files in the order in which they are written
- * @param commands in the order in which they run
- * @param validations before anything takes effect
- * @param reloads at the end
- * @param rescues what opens access again where files cannot be put back at once
- * @param notes what the operator should know
- * @param leftBy the run that was cut off here and left its own rollback on the node, which is all that is to be run;
- *     empty for an ordinary plan
+ * @param checks the failed checks that it fixes
+ * @param files in write order
+ * @param commands in execution order
+ * @param validations run before anything takes effect
+ * @param reloads run last
+ * @param rescues restore access if files cannot be restored immediately
+ * @param notes information for the operator
+ * @param leftBy the interrupted run whose rollback script on the node is the only thing to run; empty for a normal plan
  * @param isUndo whether it undoes an earlier run
  */
 public record TargetPlan(
@@ -55,14 +54,14 @@ public record TargetPlan(
         notes = List.copyOf(notes);
     }
 
-    /** What is changed one after the other: the cluster, or the node where it stands alone. */
+    /** Returns the key under which changes are serialized: the cluster, or the node if it is standalone. */
     String lane() {
         return cluster.or(() -> inCluster).map(name -> "cluster " + name).orElse("node " + target);
     }
 
     /**
-     * Whether it is a cluster's change through Proxmox's own commands alone, which write to {@code /etc/pve} and restart
-     * nothing: a cluster of two, which survives no loss, can have its users and rights mended all the same.
+     * Whether this is a cluster change that only runs Proxmox VE commands, which write to {@code /etc/pve} and restart
+     * nothing. This allows fixing users and permissions on a two-node cluster, which cannot lose a member.
      */
     boolean writesOnly() {
         return cluster.isPresent()
@@ -73,13 +72,13 @@ public record TargetPlan(
                 && rescues.isEmpty();
     }
 
-    /** What it can cost the cluster. Whatever runs commands or loads a firewall's rules can cost a member. */
+    /** Returns what the change puts at risk. Running commands or loading firewall rules can take a member down. */
     QuorumGuard.Stake stake() {
         if (writesOnly()) {
             return QuorumGuard.Stake.NOTHING;
         }
         boolean reloads = leftBy.isEmpty()
-                // The commands of the fail2ban fix take the place of a reload, and it bans no member.
+                // The commands of the fail2ban fix replace a reload, and fail2ban does not ban members.
                 && commands.stream().allMatch(command -> command.command().contains("fail2ban"))
                 && rescues.isEmpty()
                 && files.stream().noneMatch(file -> file.path().startsWith("/etc/pve/"));

@@ -28,8 +28,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Plans how a recorded run is taken back: the files as they were, the commands' own reversals, the same validation,
- * timer and proof. A file that was changed since is not overwritten. Changes nothing itself.
+ * Plans the undo of a recorded run: restores files and reverses commands, with the same validation, rollback timer and
+ * verification as a fix. A file that has changed since the run is not overwritten. Changes nothing itself.
  */
 public final class Undoer {
 
@@ -45,19 +45,19 @@ public final class Undoer {
     }
 
     /**
-     * What takes a run back.
+     * Returns the plan that undoes a run.
      *
      * @param run the run
-     * @param overtaken the targets that were put back and changed again since: what looks as the run left it is another's
+     * @param overtaken the targets that were restored and then changed by a later run, which now owns their state
      * @param nodes the inventory's nodes by name
-     * @param selected the nodes that it is to be taken back on; empty for all that it had to do with
+     * @param selected the nodes to undo it on; empty for all nodes of the run
      */
     public Plan plan(
             RecordedRun run, Set<String> overtaken, Map<String, Assignment> nodes, Optional<Set<String>> selected) {
         List<TargetPlan> targets = new ArrayList<>();
         List<Refusal> refusals = new ArrayList<>();
         List<Entry.Planned> planned = new ArrayList<>(run.planned().values());
-        // What was done last goes first: a cluster's change before those of its nodes.
+        // Undo in reverse order: a cluster's change before those of its nodes.
         for (Entry.Planned entry : planned.reversed()) {
             if (overtaken.contains(entry.target())) {
                 continue;
@@ -70,8 +70,8 @@ public final class Undoer {
                 if (!selected.get().containsAll(concerned)) {
                     refusals.add(refused(
                             entry,
-                            "it is one change of the whole cluster, and not all of its members are selected",
-                            "leave --limit away, or select %s".formatted(String.join(",", entry.members()))));
+                            "the change is cluster-wide, but not all members are selected",
+                            "omit --limit, or select %s".formatted(String.join(",", entry.members()))));
                     continue;
                 }
             }
@@ -83,34 +83,34 @@ public final class Undoer {
             if (isForGood(entry)) {
                 refusals.add(refused(
                         entry,
-                        "nothing takes it back: %s"
+                        "this change cannot be undone: %s"
                                 .formatted(entry.commands().stream()
                                         .map(Entry.CommandChange::purpose)
                                         .collect(Collectors.joining("; "))),
-                        "what was removed for good has to be made anew: holdfast history %s shows what it was"
+                        "recreate the removed items manually; to see what was removed: holdfast history %s"
                                 .formatted(run.id())));
                 continue;
             }
-            // What makes and revokes tokens leaves no state of its own on the node.
+            // Runs that create or revoke tokens leave no state on the node.
             half &= !run.started().command().startsWith("token ");
             try {
                 target(run, entry, nodes, half).ifPresent(targets::add);
             } catch (NodeException e) {
                 refusals.add(refused(
                         entry,
-                        "%s could not be asked: %s".formatted(entry.node(), Clean.line(e.why(), 400)),
-                        "make it reachable, then try again"));
+                        "failed to query %s: %s".formatted(entry.node(), Clean.line(e.why(), 400)),
+                        "make sure that the node is reachable, then try again"));
             } catch (PlanException e) {
                 refusals.add(
                         refused(entry, e.trouble().why(), e.trouble().instead().toArray(String[]::new)));
             } catch (RuntimeException e) {
-                refusals.add(refused(entry, "this is a bug of holdfast: " + e, "please report it"));
+                refusals.add(refused(entry, "internal error in holdfast: " + e, "please report this bug"));
             }
         }
         return new Plan(targets, refusals, List.of());
     }
 
-    /** Whether it was commands alone, and none of them can be taken back. */
+    /** Whether the change consists only of commands that cannot be undone. */
     private static boolean isForGood(Entry.Planned entry) {
         return entry.files().isEmpty()
                 && !entry.commands().isEmpty()
@@ -141,8 +141,8 @@ public final class Undoer {
                 String outcome = NodeScript.value(status.output(), "outcome").orElse("");
                 if (status.output().lines().anyMatch("@guard alive"::equals)) {
                     throw new PlanException(
-                            "run %s is still under way on %s, or its rollback is".formatted(run.id(), entry.node()),
-                            "wait until it has ended, then try again");
+                            "run %s or its rollback is still in progress on %s".formatted(run.id(), entry.node()),
+                            "wait for it to finish, then try again");
                 }
                 Optional<String> later = NodeScript.value(status.output(), "later");
                 if (outcome.equals("none")
@@ -151,16 +151,16 @@ public final class Undoer {
                 }
                 if (later.isPresent() && !outcome.equals("confirmed")) {
                     throw new PlanException(
-                            "run %s has changed %s since, and what it proved is not taken away"
+                            "run %s has since changed %s, and its verified changes will not be overwritten"
                                     .formatted(Clean.line(later.get(), 70), entry.node()),
-                            "undo that run first, if it is to go");
+                            "undo the later run first if you no longer need its changes");
                 }
                 if (!status.ok() || outcome.isEmpty()) {
                     throw new PlanException(
-                            "%s does not tell how run %s ended there".formatted(entry.node(), run.id()),
-                            "look at %s/%s on the node".formatted(NodeScript.BASE, kept));
+                            "%s did not report the outcome of run %s".formatted(entry.node(), run.id()),
+                            "inspect %s/%s on the node".formatted(NodeScript.BASE, kept));
                 }
-                // Confirmed on the node, and only the answer was lost: an ordinary undo.
+                // If the node confirmed the run and only the response was lost, this is a normal undo.
                 left = !outcome.equals("confirmed");
             }
             List<PlannedFile> files = left ? List.of() : files(run, entry, session);
@@ -168,7 +168,7 @@ public final class Undoer {
                     .flatMap(file -> withdrawn(file.before()).map(old -> notRestored(file, old)).stream())
                     .toList();
             if (!left && !notes.isEmpty() && notes.size() == entry.files().size()) {
-                throw new PlanException(notes.getFirst(), "to undo an earlier run, name it: holdfast undo RUN");
+                throw new PlanException(notes.getFirst(), "to undo an earlier run, specify its ID: holdfast undo RUN");
             }
             if (!left && isBack(entry, files)) {
                 return Optional.empty();
@@ -195,7 +195,7 @@ public final class Undoer {
                     commands,
                     entry.validations().stream()
                             .filter(one -> !LegacyFail2ban.replaces(one.command()))
-                            // What was validated by itself, and goes now, cannot be asked about.
+                            // Skip validations of a file that the undo removes.
                             .filter(one -> files.stream()
                                     .noneMatch(file -> !file.keptOnNode()
                                             && file.after().isEmpty()
@@ -223,7 +223,7 @@ public final class Undoer {
         return "%s is not restored: its previous version %s".formatted(file.path(), old.harm());
     }
 
-    /** Whether what the run wrote stands there although it was put back: a write that came late. */
+    /** Whether the run's content is present despite the rollback, because a write arrived late. */
     private static boolean isInPlace(Entry.Planned entry, String status) {
         for (int i = 0; i < entry.files().size(); i++) {
             Entry.FileChange file = entry.files().get(i);
@@ -238,7 +238,7 @@ public final class Undoer {
         return false;
     }
 
-    /** Whether every file is as it was before the run already, so that nothing of it is left to take back. */
+    /** Whether every file already has its previous content, so that nothing is left to undo. */
     private static boolean isBack(Entry.Planned entry, List<PlannedFile> files) {
         return !entry.files().isEmpty()
                 && entry.files().stream().noneMatch(Entry.FileChange::keptOnNode)
@@ -255,7 +255,8 @@ public final class Undoer {
         Assignment found = nodes.get(name);
         if (found == null) {
             throw new PlanException(
-                    "the inventory has no %s any more".formatted(name), "use the inventory of that time: -i FILE");
+                    "%s is no longer in the inventory".formatted(name),
+                    "specify the inventory that the run used: -i FILE");
         }
         return found;
     }
@@ -270,7 +271,7 @@ public final class Undoer {
         for (Entry.FileChange file : entry.files()) {
             RemoteFiles.Look look = looks.get(file.path());
             if (look == null) {
-                throw new PlanException("%s was not read".formatted(file.path()), "try again");
+                throw new PlanException("%s could not be read".formatted(file.path()), "try again");
             }
             if (file.keptOnNode()) {
                 files.add(new PlannedFile(
@@ -307,9 +308,10 @@ public final class Undoer {
             if (!look.digest().equals(expected) && !look.digest().equals(former)) {
                 List<String> steps = new ArrayList<>(
                         PlannedFile.diff(file.path(), file.after().map(Undoer::text), look.text()));
-                steps.add("decide by hand what is right, or put the file back as run %s left it".formatted(run.id()));
+                steps.add("resolve the conflict manually, or restore the file to the content that run %s wrote"
+                        .formatted(run.id()));
                 throw new PlanException(
-                        "%s was changed since run %s; what was changed since is not thrown away"
+                        "%s has been modified since run %s and will not be overwritten"
                                 .formatted(file.path(), run.id()),
                         steps.toArray(String[]::new));
             }
@@ -342,7 +344,7 @@ public final class Undoer {
                                 NodeScript.number(i));
                 commands.add(new PlannedCommand(
                         "COPY=" + Shell.quote(kept) + " FILE=" + Shell.quote(file.path()) + "\n" + PUT_BACK,
-                        "put back %s from the node's own copy".formatted(file.path()),
+                        "restore %s from the backup on the node".formatted(file.path()),
                         "",
                         List.of(file.path()),
                         COMMAND_LIMIT,
@@ -353,8 +355,8 @@ public final class Undoer {
             if (!command.undo().isBlank()) {
                 commands.add(new PlannedCommand(
                         /* command= */ command.undo(),
-                        "take back: " + command.purpose(),
-                        // A token that was made anew would have a secret that nobody has.
+                        "undo: " + command.purpose(),
+                        // A recreated token would have a new secret that no client knows.
                         /* undo= */ run.started().command().startsWith("token ") ? "" : command.command(),
                         List.of(),
                         COMMAND_LIMIT,
@@ -364,7 +366,7 @@ public final class Undoer {
         return commands;
     }
 
-    /** The nodes' assignments by their inventory names. */
+    /** Returns the assignments by inventory name. */
     public static Map<String, Assignment> byName(List<Assignment> assignments) {
         Map<String, Assignment> named = new HashMap<>();
         assignments.forEach(assignment -> named.put(assignment.target().name(), assignment));

@@ -2,22 +2,22 @@ package holdfast.fix;
 
 import java.time.Duration;
 
-/** Told how far each target is; called from many threads. */
+/** Receives the progress of each target. Called from multiple threads. */
 public interface Watcher {
 
-    /** A target has begun a step. */
+    /** Called when a target starts a step. */
     void step(String target, String step);
 
-    /** The timer on the node will put everything back after this long, from now. */
+    /** Called when the rollback timer on the node is armed, with the time until it fires. */
     void armed(String target, Duration left);
 
-    /** The timer was stopped, or has done its work. */
+    /** Called when the timer has been stopped or has fired. */
     void disarmed(String target);
 
-    /** Something that the operator should know at once. */
+    /** Called with a message to show to the operator immediately. */
     void note(String target, String sentence);
 
-    /** For runs that nobody watches. */
+    /** Ignores all progress. */
     Watcher NONE = new Watcher() {
         @Override
         public void step(String target, String step) {}

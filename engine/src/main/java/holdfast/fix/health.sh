@@ -1,7 +1,7 @@
 # The tests of the health check that runs before and after a guarded change. Each opens new connections and ends with
 # status 0 (works), 124 (timed out) or another one (fails, with the reason as its last line). Given: peer-ssh.sh.
 
-# ------------------------------------------------------------------ what there is to test
+# ------------------------------------------------------------------ discovery
 
 nat_rules() {
     # Listing a table that is not loaded would load its kernel module.
@@ -108,7 +108,7 @@ test_guest() { # INTERFACE
     return 1
 }
 
-# ------------------------------------------------------------------ all of them at the same time
+# ------------------------------------------------------------------ parallel execution
 
 begin() { work=$(mktemp -d) || exit 1; }
 

@@ -1,4 +1,4 @@
-/** Plans what mends a fleet, applies it with an armed rollback, proves it, and takes it back. */
+/** Plans fixes, applies them with a rollback timer, verifies them, and undoes them. */
 @NullMarked
 package holdfast.fix;
 

@@ -1,6 +1,6 @@
-# Makes services read their files anew; 'sh reload' does it by hand.
-# Proxmox's daemons execute themselves anew for it. Until they have a handler for SIGHUP again, a second one ends them, and
-# what they loaded into the kernel stays there (PVE/Daemon.pm). So each reload waits for the daemon, before it and after it.
+# Reloads services; to do this manually, run 'sh reload'.
+# Proxmox VE daemons re-execute themselves on reload. A second SIGHUP before the handler is reinstalled kills them, and
+# what they loaded into the kernel stays active (PVE/Daemon.pm). So wait for the daemon before and after each reload.
 handles_hup() { # UNIT; 0 yes, 1 not now, 2 there is no such process
     pid=$(systemctl show -p MainPID --value "$1")
     [ "${pid:-0}" != 0 ] && [ -r "/proc/$pid/status" ] || return 2
@@ -13,7 +13,7 @@ await_handler() { # UNIT TENTHS-OF-A-SECOND
         sleep 0.1
     done
 }
-reloaded() { # UNIT; it finishes what it does at this moment before it executes itself anew
+reloaded() { # UNIT; the daemon finishes its current work before it re-executes itself
     n=0
     while handles_hup "$1" && [ "$n" -lt 30 ]; do
         n=$((n + 1))

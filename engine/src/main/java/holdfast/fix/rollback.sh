@@ -1,16 +1,16 @@
 #!/bin/sh
-# Puts back what a run of holdfast has changed on this node. It stands in the run's own directory below
-# /var/lib/holdfast, needs no network and no controller, and may be run again at any time: once the run has given the
-# node back, only files that are still as it left them are touched, and none when another run came after it.
+# Rolls back the changes that a holdfast run made on this node. This script is stored in the run's directory under
+# /var/lib/holdfast, needs no network or controller, and is safe to run again. Once the run has released its lock, it
+# restores only files that have not changed since, and none if a later run exists.
 #
-#   sh rollback            put everything back, unless the run was confirmed
-#   sh rollback --anyway   put back what is still as the run left it, also after it was confirmed or another run came
-#   sh rollback guard      as the timer and the next boot call it: waits for a cluster file system without quorum
-#   sh rollback --services start again what ran before the run and has stopped
+#   sh rollback            roll back, unless the run was confirmed
+#   sh rollback --anyway   restore unmodified files even if the run was confirmed or a later run exists
+#   sh rollback guard      used by the timer and at boot: waits until the cluster file system has quorum
+#   sh rollback --services start the services that were running before the run and have stopped
 #
-# files/N/path      the file; files/N/content what was there before; files/N/absent: there was none
-# commands/N/undo   what takes a command back          reload   what makes services read the files
-# services          what ran before and has to run     later    the run that came after this one
+# files/N/path      the file; files/N/content: its previous content; files/N/absent: it did not exist
+# commands/N/undo   reverses a command                 reload   reloads the services
+# services          services that must be running      later    the run that followed this one
 PATH=/usr/sbin:/usr/bin:/sbin:/bin
 export PATH
 LC_ALL=C
@@ -31,7 +31,7 @@ same() {
     if [ -e "$1/absent" ]; then [ ! -e "$path" ] && [ ! -L "$path" ]; else cmp -s -- "$1/content" "$path"; fi
 }
 
-# Whether the file is what this run has made of it.
+# Whether the file has the content that this run wrote.
 as_left() {
     [ -e "$1/after" ] || return 1
     now=absent
@@ -39,14 +39,14 @@ as_left() {
     [ "$now" = "$(cat "$1/after")" ]
 }
 
-# What somebody else has written while the run had the node is set aside, never lost.
+# Saves a copy of any content that another process wrote while this run held the lock.
 set_aside() {
     if [ -e "$path" ] && [ -e "$1/after" ] && ! as_left "$1"; then
-        cp -p -- "$path" "$1/superseded" && echo "@note $path was changed by somebody else meanwhile; that text is kept in $1/superseded"
+        cp -p -- "$path" "$1/superseded" && echo "@note $path was modified outside this run; that version is saved in $1/superseded"
     fi
 }
 
-# The directories that were made for a file go with it, unless somebody uses them.
+# Removes the directories that were created for a file, if they are empty.
 remove_made() {
     [ -s "$1/made" ] || return 0
     IFS= read -r made <"$1/made"
@@ -57,7 +57,7 @@ remove_made() {
 restore() {
     [ -e "$1/began" ] || return 0
     IFS= read -r path <"$1/path" || return 1
-    # Without its mount /etc/pve is an empty directory of the root file system: nothing there is what it seems.
+    # When not mounted, /etc/pve is an empty directory on the root file system and must not be used.
     case $path in /etc/pve/*) [ -L /etc/pve/local ] || return 1 ;; esac
     dir=${path%/*}
     tmp=${dir:-/}/.holdfast-$R.tmp
@@ -67,7 +67,7 @@ restore() {
         remove_made "$1"
         return 0
     fi
-    # Nobody waits for this run any more: what was written since belongs to whoever wrote it.
+    # The run has released the lock: do not overwrite later changes.
     if [ "$2" = given-back ] && ! as_left "$1"; then return 3; fi
     set_aside "$1"
     if [ -e "$1/absent" ]; then
@@ -77,13 +77,13 @@ restore() {
         if [ ! -d "$dir" ]; then mkdir -p -- "$dir"; fi
         case $path in
         /etc/pve/*)
-            # No owners and modes of its own there (pmxcfs sets them by path).
+            # pmxcfs sets owners and modes by path.
             cat -- "$1/content" >"$tmp" && mv -T -- "$tmp" "$path" || { rm -f -- "$tmp"; return 1; }
             ;;
         *)
             { cp -p -- "$1/content" "$tmp" && sync "$tmp" && mv -T -- "$tmp" "$path" && sync "$dir"; } || {
                 rm -f -- "$tmp"
-                # A full disk still has room in the file's own place for what is not larger than what is there.
+                # On a full disk, overwrite the file in place if the old content is not larger.
                 [ "$(stat -c %s -- "$path")" -ge "$(stat -c %s -- "$1/content")" ] || return 1
                 dd if="$1/content" of="$path" conv=notrunc,fsync 2>/dev/null && truncate -s "$(stat -c %s -- "$1/content")" -- "$path" || return 1
             }
@@ -93,13 +93,14 @@ restore() {
     same "$1"
 }
 
-# One file by itself, so that the caller can give it a deadline: a hung /etc/pve never answers.
+# Restores a single file, so that the caller can apply a timeout: a hung /etc/pve blocks forever.
 if [ "$mode" = --one ]; then
     restore "$2" "$3"
     exit
 fi
 
-# Whether what this run wrote is in place again although it was put back: a write that came late, which no boot outlives.
+# Whether this run's content reappeared after the rollback because a write arrived late. This cannot happen across a
+# reboot.
 came_back() {
     same_boot || return 1
     for d in "$S"/files/*; do
@@ -112,8 +113,8 @@ came_back() {
 }
 same_boot() { [ ! -r /proc/sys/kernel/random/boot_id ] || grep -qx "boot=$(cat /proc/sys/kernel/random/boot_id)" "$S/holder"; }
 
-# A daemon that was told to read its files while it still did so has died, and what it loaded into the kernel stays there
-# (pve-firewall). So whatever ran before is looked after at the end.
+# A daemon that is reloaded during a reload dies, and what it loaded into the kernel stays active (pve-firewall). So at
+# the end, start every service that was running before.
 halted=
 look_after() { # FILE...
     dead=0
@@ -125,10 +126,10 @@ look_after() { # FILE...
             n=$((n + 1))
         done
         if systemctl is-active --quiet "$unit"; then continue; fi
-        tell "$unit does not run any more; starting it"
+        tell "$unit is no longer running; starting it"
         timeout 20 systemctl reset-failed "$unit" >/dev/null 2>&1
         if timeout 90 systemctl start "$unit" </dev/null 9>&- && systemctl is-active --quiet "$unit"; then
-            echo "@note $unit had stopped and was started again"
+            echo "@note $unit had stopped and was restarted"
         else
             dead=$((dead + 1))
             echo "@failed-to-start $unit"
@@ -141,40 +142,40 @@ if [ "$mode" = --services ]; then
     exit
 fi
 
-# The unit for the next boot has nothing left to do.
+# Removes the boot-time rollback unit, which is no longer needed.
 forget_unit() {
     unit=holdfast-rollback-$R.service
     rm -f "/etc/systemd/system/multi-user.target.wants/$unit" "/etc/systemd/system/$unit"
     if [ -e "/etc/systemd/system/$unit" ]; then
-        echo "@note $unit could not be removed: it changes nothing any more, and the next run takes it away"
+        echo "@note $unit could not be removed: it has no effect, and the next run will remove it"
     fi
 }
 
-# Two at a time would write the same temporary files; nor may this come between a decision to write and the writing.
-# Not with ":", whose redirection ends the shell where nothing can be written any more.
+# Concurrent rollbacks would write the same temporary files, and a rollback must not run between the decision to write
+# and the write. Do not use ":" here: its redirection exits the shell on a read-only file system.
 if command -v flock >/dev/null && true >>"$S/.rolling"; then
     exec 9>>"$S/.rolling"
     if [ "$mode" = guard ]; then
-        # Nobody calls the guard a second time.
+        # The timer fires only once, so wait without a timeout.
         flock 9
     elif ! flock -w 20 9; then
-        echo '@note the rollback is under way already, and waits'
+        echo '@note a rollback is already in progress and is waiting'
         echo '@outcome incomplete'
         exit 1
     fi
 fi
 
-# What another run found here, and has proved since, is not this run's to take away.
+# Do not overwrite the state that a later run found and verified.
 if [ -s "$S/later" ] && [ "$mode" != --anyway ]; then
     former=
     if [ -e "$S/outcome" ]; then IFS= read -r former <"$S/outcome"; fi
     forget_unit
-    echo "@note run $(cat "$S/later") came after this one: nothing is put back"
+    echo "@note run $(cat "$S/later") followed this run: nothing was rolled back"
     echo "@outcome ${former:-superseded}"
     exit 0
 fi
 
-# The node decides once: whoever links the outcome first wins, the confirmation or the rollback.
+# The outcome is decided once: the confirmation or the rollback, depending on which creates the link first.
 if ! ln "$S/.undone" "$S/outcome" 2>/dev/null; then
     former=
     IFS= read -r former <"$S/outcome"
@@ -188,10 +189,10 @@ if ! ln "$S/.undone" "$S/outcome" 2>/dev/null; then
     fi
     rm -f "$S/restored"
 fi
-tell "putting everything back ($mode)"
+tell "rolling back ($mode)"
 hold=given-back
 if [ -e "$S/../lock" ] && grep -qx "run=$R" "$S/../lock"; then hold=held; fi
-# Space for what is put back, should the disk be full by now.
+# Free the reserved space in case the disk is now full.
 rm -f "$S/reserve"
 
 restore_all() {
@@ -202,7 +203,7 @@ restore_all() {
         timeout -k 2 30 /bin/sh "$S/rollback" --one "$d" "$hold" 9>&-
         case $? in
         0) if [ -e "$d/began" ]; then echo "@restored $path"; fi ;;
-        3) echo "@left-alone $path was changed since this run: it stays as it is" ;;
+        3) echo "@left-alone $path has been modified since this run and was not restored" ;;
         4) echo "@note $path is not restored: its previous content damages the node" ;;
         *)
             left=1
@@ -213,24 +214,24 @@ restore_all() {
     return "$left"
 }
 
-# Without quorum the cluster file system takes no writes; the guard waits for it, a person may not want to.
+# The cluster file system is read-only without quorum. The timer waits for quorum; a manual rollback does not.
 tries=3
 if [ "$mode" = guard ]; then tries=1000000; fi
 n=0
 until restore_all >"$S/restore.log" 2>&1; do
-    # Rules that cannot be taken back at once must not keep anybody out meanwhile.
+    # Rules that cannot be restored immediately must not block access in the meantime.
     if [ -s "$S/rescue" ] && [ ! -e "$S/rescued" ]; then
         true >"$S/rescued"
-        tell 'files cannot be put back yet; opening access in another way'
+        tell 'files cannot be restored yet; enabling emergency access'
         timeout 60 /bin/sh "$S/rescue" </dev/null 9>&-
     fi
-    # What is back already is read already, however long the rest may take.
+    # Reload the files that are already restored, however long the rest takes.
     if [ "$n" = 0 ] && [ -s "$S/reload" ] && grep -q '^@restored' "$S/restore.log"; then
         timeout 120 /bin/sh "$S/reload" </dev/null 9>&- || tell 'services could not be reloaded yet'
     fi
     n=$((n + 1))
     if [ "$n" -ge "$tries" ]; then break; fi
-    # After an hour it is asked less often, and never given up.
+    # After an hour, retry less often, but never give up.
     if [ "$n" -lt 1200 ]; then sleep 3; else sleep 60; fi
 done
 cat "$S/restore.log"
@@ -244,15 +245,15 @@ for d in $(ls -d "$S"/commands/* 2>/dev/null | sort -r); do
         fi
     fi
 done
-# Not only what this run reloaded: a reboot, or somebody else's reload, made services read what was written. Where
-# nothing did, a reload that fails (for a mistake in somebody else's file, say) changes nothing and spoils nothing.
+# Reload even if this run did not: a reboot or another reload may have loaded the new files. If nothing did, a failed
+# reload (for example, because of an error in an unrelated file) is harmless.
 if [ -s "$S/reload" ] && { [ -e "$S/activated" ] || grep -q '^@restored' "$S/restore.log"; }; then
     if ! timeout 120 /bin/sh "$S/reload" </dev/null 9>&-; then
         if [ -e "$S/activated" ] || ! same_boot; then
             bad=$((bad + 1))
             echo "@failed-to-reload $(tr '\n' ';' <"$S/reload")"
         else
-            echo "@note services could not be reloaded afterwards; this run had not made them read anything"
+            echo "@note services could not be reloaded after the rollback; this run had not reloaded them"
         fi
     fi
 fi
@@ -260,10 +261,10 @@ if [ "$bad" = 0 ] && [ -e "$S/rescued" ]; then
     rm -f "$S/rescued"
     if ! timeout 60 /bin/sh "$S/rescue-end" </dev/null 9>&-; then
         bad=1
-        echo '@failed-to-undo what had opened access meanwhile'
+        echo '@failed-to-undo the emergency access'
     fi
 fi
-# What the rescue has stopped waits for the files. What a command's rollback has stopped is to stay so.
+# Services that the rescue stopped wait for the files. Services that an undo command stopped stay stopped.
 halted=
 for d in "$S"/commands/*; do
     if [ -e "$d/began" ]; then halted="$halted $(sed -n 's/.*systemctl stop \([a-z][a-z0-9@-]*\).*/\1.service/p' "$d/undo" | tr '\n' ' ')"; fi
@@ -279,14 +280,14 @@ if [ "$bad" = 0 ]; then
     forget_unit
     if [ "$hold" = held ]; then rm -f "$S/../lock"; fi
     if grep -q '^@left-alone' "$S/restore.log"; then
-        tell 'everything is as it was before, but for what somebody has changed since'
+        tell 'rolled back, except for files that were modified after the run'
         echo '@outcome incomplete'
         exit 1
     fi
-    tell 'everything is as it was before'
+    tell 'rollback complete'
     echo '@outcome undone'
 else
-    tell "NOT everything could be put back; see $S/restore.log"
+    tell "rollback INCOMPLETE; see $S/restore.log"
     echo "@outcome incomplete"
     exit 1
 fi

@@ -1,4 +1,4 @@
-# What the controller asks a node to do, one call each; $R is the run, $BASE is /var/lib/holdfast.
+# The steps that the controller runs on a node, one function each; $R is the run ID, $BASE is /var/lib/holdfast.
 # shellcheck disable=SC2119,SC2120 # disarm without an argument means all
 S=$BASE/$R
 
@@ -22,7 +22,7 @@ digest() {
 
 # ------------------------------------------------------------------ planning
 
-# What stands at a path: real path, kind, mode, owner, digest, and, where it may leave the node, the content.
+# Prints the real path, type, mode, owner and digest of a path, and its content if that may leave the node.
 look() {
     real=$(readlink -f -- "$1") || real=$1
     printf '@look %s\n@real %s\n' "$1" "$real"
@@ -48,10 +48,10 @@ look() {
 
 # ------------------------------------------------------------------ the lock
 
-# Whether a run's timer still waits, or its rollback is under way.
+# Whether a run's timer is still pending or its rollback is in progress.
 guard_alive() {
     if under_systemd; then
-        # After a reboot it is this unit that puts back, and it may wait for quorum.
+        # After a reboot this unit performs the rollback, and it may be waiting for quorum.
         if systemctl is-active --quiet "holdfast-rollback-$1.service"; then return 0; fi
         for kind in timer service; do
             if systemctl list-units --all --plain --no-legend --state=active,activating,waiting "holdfast-guard-$1-[0-9].$kind" 2>/dev/null | grep -q .; then return 0; fi
@@ -83,31 +83,31 @@ held() {
     exit 1
 }
 
-# One run at a time; the lock is the holder's own file under a second name.
+# Allows one run at a time. The lock is a hard link to the holder's file.
 take_lock() {
-    # The first timers that scan had their state here; systemd gave all of it to the service's user.
+    # Early versions of the scheduled scan stored their state here, and systemd made the service user its owner.
     if [ -e "$BASE/history.db" ] || [ -e "$BASE/history-heads" ]; then
-        fail io "$BASE holds the history of a scheduled scan: 'holdfast schedule install' on this node moves it"
+        fail io "$BASE contains the history of a scheduled scan: run 'holdfast schedule install' on this node to move it"
     fi
     if [ -L "$BASE" ]; then fail io "$BASE is a symbolic link: remove it"; fi
-    mkdir -p "$BASE" && chmod 0700 "$BASE" || fail io "$BASE cannot be made"
-    [ -O "$BASE" ] || fail io "$BASE does not belong to root: somebody else made it"
+    mkdir -p "$BASE" && chmod 0700 "$BASE" || fail io "$BASE cannot be created"
+    [ -O "$BASE" ] || fail io "$BASE is not owned by root"
     umask 077
     said=$(mkdir "$S" 2>&1) || {
-        # A run has an id of its own and comes once, so it came by another name.
-        if [ -e "$S" ]; then fail busy "run $R has been on this machine already, by another name of the inventory ($S exists): leave one of the names out with --limit"; fi
-        fail io "$S cannot be made: $said"
+        # Run IDs are unique, so this run must have reached the machine under another name.
+        if [ -e "$S" ]; then fail busy "run $R already reached this machine under another inventory name ($S exists): exclude one of the names with --limit"; fi
+        fail io "$S cannot be created: $said"
     }
     { base64 -d && printf 'since=%s\nboot=%s\n' "$(date +%s)" "$(boot)"; } >"$S/holder" && [ -s "$S/holder" ] || { rm -rf "$S"; fail space "$S cannot be written: is the disk full?"; }
-    # To look at a dead run's lock and to take it over is one thing: another run may do the same at this moment.
+    # Checking a stale lock and taking it over must be atomic: another run may be doing the same.
     if command -v flock >/dev/null && true >>"$BASE/.taking"; then
         exec 8>>"$BASE/.taking"
-        flock -w 60 8 || { rm -rf "$S"; fail busy 'another run has been taking the lock for a minute; try again'; }
+        flock -w 60 8 || { rm -rf "$S"; fail busy 'timed out after 60 s waiting for another run to acquire the lock; try again'; }
     fi
     tries=0
     until ln "$S/holder" "$BASE/lock" 2>/dev/null; do
         if [ ! -e "$BASE/lock" ]; then
-            [ "$tries" -lt 3 ] || { rm -rf "$S"; fail io "$BASE/lock cannot be made"; }
+            [ "$tries" -lt 3 ] || { rm -rf "$S"; fail io "$BASE/lock cannot be created"; }
             tries=$((tries + 1))
             continue
         fi
@@ -116,69 +116,69 @@ take_lock() {
         former=
         if [ -e "$BASE/$other/outcome" ]; then IFS= read -r former <"$BASE/$other/outcome"; fi
         if [ "$former" = confirmed ] || [ -e "$BASE/$other/restored" ]; then
-            # It has ended and is just about to unlock, or was cut off before it could.
+            # The other run has finished and is about to unlock, or was interrupted before it could.
             if [ "$tries" -lt 4 ]; then tries=$((tries + 1)); sleep 1; continue; fi
-            printf '@note the lock of run %s was left behind after its end; taken over\n' "$other"
+            printf '@note took over the stale lock of finished run %s\n' "$other"
         elif guard_alive "$other"; then
             held alive
         elif ! began "$other"; then
             age=$(($(date +%s) - $(stat -c %Y "$BASE/lock")))
             if [ "$age" -lt 60 ] && [ "$age" -ge 0 ] && grep -qx "boot=$(boot)" "$BASE/lock"; then held alive; fi
-            printf '@note run %s died before it changed anything; its lock is taken over\n' "$other"
+            printf '@note took over the lock of run %s, which was interrupted before it changed anything\n' "$other"
         else
             held dead
         fi
         mv -T "$BASE/lock" "$S/lock.of-$other" 2>/dev/null
         if [ -e "$S/lock.of-$other" ] && ! grep -qx "run=$other" "$S/lock.of-$other"; then
-            # Somebody else was quicker and this is theirs.
+            # Another run took the lock first: restore its lock.
             ln "$S/lock.of-$other" "$BASE/lock"
         fi
     done
     exec 8>&-
 }
 
-# From here to "sealed" a failure leaves nothing behind.
+# From here until "sealed", a failure cleans up everything.
 unless_sealed_abandon() { trap abandon EXIT; }
 sealed() { trap - EXIT; }
 
 # ------------------------------------------------------------------ saving
 
-# keep NUMBER PATH EXPECTED: a copy of what will be replaced.
+# keep NUMBER PATH EXPECTED: backs up a file that will be replaced.
 keep() {
     mkdir -p "$S/files/$1" && printf '%s\n' "$2" >"$S/files/$1/path" || fail space "$S cannot be written: is the disk full?"
     now=$(digest "$2") || fail io "$2 cannot be read"
-    [ "$now" = "$3" ] || fail changed "$2 was changed since it was planned"
+    [ "$now" = "$3" ] || fail changed "$2 has been modified since the plan was created"
     if [ "$now" = absent ]; then
         true >"$S/files/$1/absent"
     else
         timeout 15 cp -p -- "$2" "$S/files/$1/content" || fail space "$2 cannot be copied to $S: is the disk full?"
-        [ "$(digest "$S/files/$1/content")" = "$3" ] || fail io "the copy of $2 is not what was there"
+        [ "$(digest "$S/files/$1/content")" = "$3" ] || fail io "the backup of $2 does not match the original"
     fi
 }
 
-# keep_undo NUMBER PURPOSE: what takes a command back, on standard input.
+# keep_undo NUMBER PURPOSE: stores the undo command from standard input.
 keep_undo() {
     mkdir -p "$S/commands/$1" && printf '%s\n' "$2" >"$S/commands/$1/purpose" && cat >"$S/commands/$1/undo" || fail space "$S cannot be written: is the disk full?"
 }
 
-# store NAME: a script of the run's own, on standard input.
+# store NAME: stores a script of this run from standard input.
 store() { cat >"$S/.$1.new" && mv -T "$S/.$1.new" "$S/$1" || fail space "$S cannot be written: is the disk full?"; }
 
-# renew NAME: the same in the place of an earlier one, which stays where there is no room, or nothing can be written.
+# renew NAME: replaces a stored script. The old one stays if the disk is full or read-only.
 renew() {
     rm -f "$S/reserve"
     { cat >"$S/.$1.new" && mv -T "$S/.$1.new" "$S/$1"; } || { rm -f "$S/.$1.new"; [ -s "$S/$1" ]; }
 }
 
-# The services that scripts of this run speak of and that run now. What is no service does not run either.
+# Lists the running services that this run's scripts mention. Words that are not services are never active.
 running() { # FILE...
     for unit in $(cat "$@" 2>/dev/null | grep -o 'systemctl [^;&|]*' | tr ' ' '\n' | sed -n 's/^\([a-z][a-z0-9@-]*\)\(\.service\)\{0,1\}$/\1.service/p' | sort -u); do
         if systemctl is-active --quiet "$unit"; then printf '%s\n' "$unit"; fi
     done
 }
 
-# The rollbacks of earlier runs end here: this run goes on from what it finds. A unit that one of them could not remove would
-# take back at the next boot what is confirmed now, and its script may be of a version that knows of no later run.
+# Retires the rollbacks of earlier runs, because this run builds on the current state. A leftover unit would revert
+# confirmed changes at the next boot, and its script may be from a version that does not detect later runs.
 close_former() {
     for d in "$BASE"/*; do
         former=${d##*/}
@@ -192,24 +192,24 @@ close_former() {
     for file in /etc/systemd/system/holdfast-rollback-*.service; do
         unit=${file##*/}
         if [ ! -e "$file" ] || [ "$unit" = "holdfast-rollback-$R.service" ]; then continue; fi
-        rm -f "/etc/systemd/system/multi-user.target.wants/$unit" "$file" || fail io "$file is of a run that has ended, and cannot be removed"
+        rm -f "/etc/systemd/system/multi-user.target.wants/$unit" "$file" || fail io "cannot remove $file, which a finished run left behind"
         former=${unit#holdfast-rollback-}
-        printf '@note run %s had left its unit for the next boot enabled: removed\n' "${former%.service}"
+        printf '@note removed the boot-time rollback unit that run %s left enabled\n' "${former%.service}"
     done
 }
 
-# seal: the rollback stands and is on the disk, also for the next boot, before anything is changed.
+# seal: ensures that the rollback is on disk and enabled for the next boot before anything is changed.
 seal() {
     running "$S/reload" "$S/rescue" >"$S/services" && running "$S"/commands/*/undo >"$S/services.before" || fail space "$S cannot be written: is the disk full?"
     close_former
     echo confirmed >"$S/.confirmed" && echo undone >"$S/.undone" || fail space "$S cannot be written: is the disk full?"
     total=$(du -sk "$S" | cut -f 1)
-    head -c "$(((total + 64) * 1024))" /dev/urandom >"$S/reserve" || fail space "there is no room for the rollback in $S"
+    head -c "$(((total + 64) * 1024))" /dev/urandom >"$S/reserve" || fail space "not enough disk space for the rollback in $S"
     if [ -d /run/systemd/system ]; then
         mkdir -p /etc/systemd/system/multi-user.target.wants
-        cat >"/etc/systemd/system/holdfast-rollback-$R.service" <<UNIT || fail space "the unit for the next boot cannot be written"
+        cat >"/etc/systemd/system/holdfast-rollback-$R.service" <<UNIT || fail space "the boot-time rollback unit cannot be written"
 [Unit]
-Description=holdfast: put back what run $R has changed, unless it was confirmed
+Description=holdfast: roll back run $R unless it was confirmed
 After=local-fs.target network.target ssh.service pve-cluster.service
 ConditionPathExists=$S/rollback
 
@@ -219,35 +219,35 @@ ExecStart=/bin/sh $S/rollback guard
 [Install]
 WantedBy=multi-user.target
 UNIT
-        ln -sf "../holdfast-rollback-$R.service" "/etc/systemd/system/multi-user.target.wants/holdfast-rollback-$R.service" || fail space "the unit for the next boot cannot be enabled"
+        ln -sf "../holdfast-rollback-$R.service" "/etc/systemd/system/multi-user.target.wants/holdfast-rollback-$R.service" || fail space "the boot-time rollback unit cannot be enabled"
         sync "/etc/systemd/system/holdfast-rollback-$R.service" /etc/systemd/system/multi-user.target.wants
     fi
     [ -s "$S/rollback" ] || fail space "$S/rollback cannot be written: is the disk full?"
-    find "$S" -exec sync '{}' + || fail io "$S cannot be forced to the disk"
+    find "$S" -exec sync '{}' + || fail io "$S cannot be synced to disk"
 }
 
-# ------------------------------------------------------------------ the guard
+# ------------------------------------------------------------------ the rollback timer
 
 # arm GENERATION SECONDS
 arm() {
     if under_systemd; then
         timeout 20 systemd-run --quiet --collect --unit="holdfast-guard-$R-$1" --description="holdfast: rollback of run $R" \
-            --on-active="$2" --timer-property=AccuracySec=100ms /bin/sh "$S/rollback" guard || fail arm 'systemd-run did not start the timer'
-        systemctl is-active --quiet "holdfast-guard-$R-$1.timer" || fail arm 'the timer does not run'
+            --on-active="$2" --timer-property=AccuracySec=100ms /bin/sh "$S/rollback" guard || fail arm 'systemd-run did not start the rollback timer'
+        systemctl is-active --quiet "holdfast-guard-$R-$1.timer" || fail arm 'the rollback timer is not running'
     else
-        # It ends when its file is taken away: nobody has to kill a process by a number.
+        # The timer exits when its PID file is removed, so no process has to be killed by PID.
         setsid /bin/sh -c 'echo $$ >"$1/guard.$3.pid"; n=0; while [ "$n" -lt "$2" ]; do sleep 1; [ -e "$1/guard.$3.pid" ] || exit 0; n=$((n + 1)); done; exec /bin/sh "$1/rollback" guard' "$S" "$S" "$2" "$1" </dev/null >/dev/null 2>&1 &
         n=0
         until [ -s "$S/guard.$1.pid" ]; do
             n=$((n + 1))
-            [ "$n" -lt 50 ] || fail arm 'the timer did not start'
+            [ "$n" -lt 50 ] || fail arm 'the rollback timer did not start'
             sleep 0.1
         done
     fi
     printf '@armed %s %s\n' "$1" "$2"
 }
 
-# disarm [GENERATION]: one timer, or all of this run; RUN-cluster has timers of its own, which RUN leaves alone.
+# disarm [GENERATION]: stops one timer, or all timers of this run. RUN does not stop the timers of RUN-cluster.
 disarm() {
     if under_systemd; then
         if [ $# -gt 0 ]; then timers=holdfast-guard-$R-$1.timer; else
@@ -258,11 +258,11 @@ disarm() {
     if [ $# -gt 0 ]; then rm -f "$S/guard.$1.pid"; else rm -f "$S"/guard.*.pid; fi
 }
 
-# From a decision to write to the end of the writing the rollback has to wait: else it would come too early for it.
+# Blocks the rollback from the decision to write until the write completes; otherwise it would miss the write.
 hold_back() {
     if command -v flock >/dev/null && true >>"$S/.rolling"; then
         exec 9>>"$S/.rolling"
-        flock -w 30 9 || fail undone 'the rollback is under way'
+        flock -w 30 9 || fail undone 'a rollback is in progress'
     fi
 }
 let_go() { exec 9>&-; }
@@ -270,12 +270,12 @@ let_go() { exec 9>&-; }
 decided() {
     former=
     if [ -e "$S/outcome" ]; then IFS= read -r former <"$S/outcome"; fi
-    [ "$former" != undone ] || fail undone 'the timer on the node has put everything back meanwhile'
+    [ "$former" != undone ] || fail undone 'the rollback timer expired and the node has rolled back'
 }
 
 # ------------------------------------------------------------------ changing
 
-# The locks of Proxmox's own writers (PVE/Cluster.pm, cfs_lock): directories that only one can make.
+# The locks that Proxmox VE uses (PVE/Cluster.pm, cfs_lock): directories that only one process can create.
 pve_lock=
 pve_unlock() { if [ -n "$pve_lock" ]; then rmdir "$pve_lock" 2>/dev/null; pve_lock=; fi; }
 pve_take() {
@@ -285,8 +285,8 @@ pve_take() {
     until mkdir "/etc/pve/priv/lock/$1" 2>/dev/null; do
         writable
         n=$((n + 1))
-        [ "$n" -lt 15 ] || fail busy "Proxmox VE holds its lock $1; try again"
-        # Asks the cluster file system to give up a lock whose holder died.
+        [ "$n" -lt 15 ] || fail busy "Proxmox VE is holding the lock $1; try again"
+        # Request that the cluster file system release the lock if its holder has died.
         touch -d @0 "/etc/pve/priv/lock/$1" 2>/dev/null
         sleep 1
     done
@@ -294,11 +294,11 @@ pve_take() {
     trap pve_unlock EXIT
 }
 writable() {
-    [ -L /etc/pve/local ] || fail io '/etc/pve is not mounted: pve-cluster does not run'
+    [ -L /etc/pve/local ] || fail io '/etc/pve is not mounted: pve-cluster is not running'
     case $(stat -c %A /etc/pve/local) in lr-x*) fail no-quorum 'this node has no quorum: /etc/pve cannot be written' ;; esac
 }
 
-# put NUMBER EXPECTED DIGEST MODE LOCK: the new content, in Base64 on standard input, instead of what is there.
+# put NUMBER EXPECTED DIGEST MODE LOCK: replaces a file with the Base64 content on standard input.
 put() {
     hold_back
     decided
@@ -308,21 +308,21 @@ put() {
     tmp=$dir/.holdfast-$R.tmp
     case $path in /etc/pve/*) writable; pve_take "$5" ;; esac
     now=$(digest "$path") || fail io "$path cannot be read"
-    [ "$now" = "$2" ] || fail changed "$path was changed since it was planned"
+    [ "$now" = "$2" ] || fail changed "$path has been modified since the plan was created"
     printf '%s\n' "$3" >"$S/files/$1/after" && true >"$S/files/$1/began" && sync "$S/files/$1" || fail space "$S cannot be written: is the disk full?"
     if [ "$3" = absent ]; then
         rm -f -- "$path" || fail io "$path cannot be removed"
     else
         if [ ! -d "$dir" ]; then
-            # The first of those that are missing: the rollback takes away no more than that.
+            # Record the topmost missing directory: the rollback removes nothing above it.
             made=$dir
             while parent=${made%/*} && [ -n "$parent" ] && [ ! -d "$parent" ]; do made=$parent; done
             printf '%s\n' "$made" >"$S/files/$1/made" || fail space "$S cannot be written: is the disk full?"
-            ( umask 022 && mkdir -p -- "$dir" ) || fail io "$dir cannot be made"
+            ( umask 022 && mkdir -p -- "$dir" ) || fail io "$dir cannot be created"
         fi
         rm -f -- "$tmp"
         base64 -d >"$tmp" || { rm -f -- "$tmp"; fail space "$dir cannot be written: is the disk full?"; }
-        [ "$(digest "$tmp")" = "$3" ] || { rm -f -- "$tmp"; fail space "$tmp is not what was sent: is the disk full?"; }
+        [ "$(digest "$tmp")" = "$3" ] || { rm -f -- "$tmp"; fail space "$tmp does not match the uploaded content: is the disk full?"; }
         case $path in
         /etc/pve/*) ;;
         *)
@@ -330,22 +330,22 @@ put() {
                 cp --attributes-only --preserve=all -- "$path" "$tmp" && touch -- "$tmp"
             else
                 chmod "$4" "$tmp"
-            fi || { rm -f -- "$tmp"; fail io "owner and mode of $path cannot be kept"; }
-            sync "$tmp" || { rm -f -- "$tmp"; fail space "$tmp cannot be forced to the disk"; }
+            fi || { rm -f -- "$tmp"; fail io "cannot preserve the owner and mode of $path"; }
+            sync "$tmp" || { rm -f -- "$tmp"; fail space "$tmp cannot be synced to disk"; }
             ;;
         esac
         timeout 15 mv -T -- "$tmp" "$path" || { rm -f -- "$tmp"; fail io "$path cannot be replaced"; }
         case $path in /etc/pve/*) ;; *) sync "$dir" ;; esac
     fi
     now=$(digest "$path")
-    [ "$now" = "$3" ] || fail io "$path is not what was written"
+    [ "$now" = "$3" ] || fail io "$path does not match the written content"
     pve_unlock
     let_go
     tell "wrote $path"
     printf '@wrote %s\n' "$path"
 }
 
-# validate LIMIT PURPOSE: a command on standard input that must end with 0 before anything takes effect.
+# validate LIMIT PURPOSE: runs the command on standard input, which must exit with 0 before anything takes effect.
 validate() {
     cat >"$S/validate" || fail space "$S cannot be written: is the disk full?"
     out=$(timeout -k 2 "$1" /bin/sh "$S/validate" 2>&1 </dev/null)
@@ -357,7 +357,7 @@ validate() {
     printf '@valid %s\n' "$2"
 }
 
-# perform NUMBER LIMIT PURPOSE: a command on standard input that changes the node.
+# perform NUMBER LIMIT PURPOSE: runs the command on standard input, which changes the node.
 perform() {
     hold_back
     decided
@@ -366,12 +366,12 @@ perform() {
     tell "$3"
     timeout -k 5 "$2" /bin/sh "$S/commands/$1/command" >"$S/commands/$1/output" 2>&1 </dev/null 9>&-
     status=$?
-    # What it made of the files: an undo does not overwrite what somebody puts there later.
+    # Record the resulting digests, so that an undo does not overwrite later changes.
     for n in $4; do
         IFS= read -r path <"$S/files/$n/path"
         digest "$path" >"$S/files/$n/after"
     done
-    # What it has stopped is to stay so, until everything is put back.
+    # Services that the command stopped stay stopped until a rollback.
     for unit in $(cat "$S/services"); do
         if grep -qF "${unit%.service}" "$S/commands/$1/command" && ! systemctl is-active --quiet "$unit"; then
             printf '%s\n' "$unit" >>"$S/services.before"
@@ -388,7 +388,7 @@ perform() {
     printf '@performed %s\n' "$3"
 }
 
-# activate LIMIT: services read their files.
+# activate LIMIT: reloads the services.
 activate() {
     hold_back
     decided
@@ -400,12 +400,12 @@ activate() {
     echo '@reloaded'
 }
 
-# ------------------------------------------------------------------ the end
+# ------------------------------------------------------------------ confirmation and status
 
 confirm() {
     decided
-    # What was told to read its files has to have survived it.
-    said=$(/bin/sh "$S/rollback" --services) || fail service "it has stopped, and does not start again: $(printf '%s\n' "$said" | sed -n 's/^@failed-to-start //p' | tr '\n' ' ')"
+    # Every reloaded service must still be running.
+    said=$(/bin/sh "$S/rollback" --services) || fail service "a service stopped and failed to restart: $(printf '%s\n' "$said" | sed -n 's/^@failed-to-start //p' | tr '\n' ' ')"
     if [ -n "$said" ]; then printf '%s\n' "$said"; fi
     if ! ln "$S/.confirmed" "$S/outcome" 2>/dev/null; then decided; fi
     [ "$(cat "$S/outcome")" = confirmed ] || fail io "$S/outcome cannot be written"
@@ -419,7 +419,7 @@ confirm() {
 }
 unlock() { if [ -e "$BASE/lock" ] && grep -qx "run=$R" "$BASE/lock"; then rm -f "$BASE/lock"; fi; }
 
-# abandon: nothing was changed yet, nothing stays.
+# abandon: removes the state of a run that has not changed anything yet.
 abandon() {
     disarm
     rm -f "/etc/systemd/system/multi-user.target.wants/holdfast-rollback-$R.service" "/etc/systemd/system/holdfast-rollback-$R.service"
@@ -427,10 +427,10 @@ abandon() {
     rm -rf "$S"
 }
 
-# put_back: by the run's own rollback, as a person does it.
+# put_back: runs the rollback script, as an operator would.
 put_back() { /bin/sh "$S/rollback"; }
 
-# The run that was confirmed here after this one. Earlier versions left no word of it: then the locks' times tell.
+# Prints the run that was confirmed after this one. Earlier versions did not record it, so fall back to the lock times.
 later() {
     if [ -s "$S/later" ]; then cat "$S/later"; return; fi
     own=$(sed -n 's/^since=//p' "$S/holder")
@@ -444,7 +444,7 @@ later() {
     done
 }
 
-# status: how the run stands on this node, with the digest of every file that it began to change.
+# status: prints the state of the run on this node, and the digest of every file that it started to change.
 status() {
     [ -d "$S" ] || { echo '@outcome none'; return; }
     former=open
@@ -454,7 +454,7 @@ status() {
     former=$(later)
     if [ -n "$former" ]; then printf '@later %s\n' "$former"; fi
     for d in "$S"/files/*; do
-        # What was never begun belongs to whoever has written it.
+        # Skip files that this run never started to change.
         [ -e "$d/path" ] && [ -e "$d/began" ] || continue
         IFS= read -r path <"$d/path"
         printf '@file %s %s\n' "${d##*/}" "$(digest "$path")"

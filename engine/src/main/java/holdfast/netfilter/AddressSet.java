@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Addresses of one family, as the places at which a walk from the lowest to the highest enters the set and leaves it.
- * With these every operation on two sets is one walk along both, however many networks they were made of.
+ * A set of addresses of one family, stored as the sorted boundaries of its ranges. Every operation on two sets is a
+ * single pass over both, however many networks they were built from.
  */
 public final class AddressSet {
 
-    /** How two sets become one, address by address. */
+    /** Combines the membership of an address in two sets. */
     private interface Rule {
         boolean has(boolean one, boolean other);
     }
@@ -29,7 +29,10 @@ public final class AddressSet {
 
     private final boolean ipv6;
 
-    /** The upper and lower half of each place, ascending, unsigned. An odd number of them: the last part has no end. */
+    /**
+     * The upper and lower half of each boundary, ascending and unsigned. With an odd count, the last range extends to
+     * the last address.
+     */
     private final long[] high;
 
     private final long[] low;
@@ -40,19 +43,19 @@ public final class AddressSet {
         this.low = low;
     }
 
-    /** Nobody. */
+    /** Returns the empty set. */
     public static AddressSet none(boolean ipv6) {
         return new AddressSet(ipv6, new long[0], new long[0]);
     }
 
-    /** Everybody. */
+    /** Returns the set of all addresses. */
     public static AddressSet all(boolean ipv6) {
         return ipv6
                 ? new AddressSet(true, new long[] {0}, new long[] {0})
                 : new AddressSet(false, new long[] {0, 0}, new long[] {0, 1L << 32});
     }
 
-    /** All addresses of these networks; those of the other family are left out. */
+    /** Returns the addresses of these networks, ignoring those of the other family. */
     public static AddressSet of(boolean ipv6, Collection<Cidr> networks) {
         List<long[]> parts = new ArrayList<>(networks.size());
         for (Cidr network : networks) {
@@ -63,7 +66,7 @@ public final class AddressSet {
         return ofParts(ipv6, parts);
     }
 
-    /** Who is in one of these sets, which are of one family. */
+    /** Returns the union of sets of one family. */
     static AddressSet union(List<AddressSet> sets) {
         List<long[]> parts = new ArrayList<>();
         for (AddressSet set : sets) {
@@ -81,7 +84,7 @@ public final class AddressSet {
         return ofParts(sets.getFirst().ipv6, parts);
     }
 
-    /** The addresses from one to another, both of them in it. */
+    /** Returns an inclusive range of addresses. */
     public static AddressSet range(InetAddress from, InetAddress to) {
         boolean ipv6 = from.getAddress().length == 16;
         long[] first = halves(from.getAddress());
@@ -90,7 +93,7 @@ public final class AddressSet {
         return ofParts(ipv6, List.of(new long[] {first[0], first[1], end[0], end[1], isEnd(end, ipv6) ? 1 : 0}));
     }
 
-    /** Where a network begins and ends: two halves each, and whether it reaches the last address there is. */
+    /** Returns the start and end of a network as two halves each, and whether it includes the last address. */
     private static long[] part(Cidr network) {
         byte[] bytes = network.address().getAddress();
         boolean ipv6 = bytes.length == 16;
@@ -117,7 +120,7 @@ public final class AddressSet {
         return new long[] {ipv6 && lower == 0 ? address[0] + 1 : address[0], lower};
     }
 
-    /** Behind the last IPv6 address numbers begin anew; behind the last IPv4 address there is room. */
+    /** The value after the last IPv6 address wraps around to 0; for IPv4 it does not. */
     private static boolean isEnd(long[] place, boolean ipv6) {
         return ipv6 && place[0] == 0 && place[1] == 0;
     }
@@ -158,7 +161,7 @@ public final class AddressSet {
 
     private AddressSet with(AddressSet other, Rule rule) {
         if (ipv6 != other.ipv6) {
-            throw new IllegalArgumentException("addresses of two families");
+            throw new IllegalArgumentException("cannot combine IPv4 and IPv6 address sets");
         }
         long[] newHigh = new long[high.length + other.high.length];
         long[] newLow = new long[newHigh.length];
@@ -186,17 +189,17 @@ public final class AddressSet {
         return new AddressSet(ipv6, Arrays.copyOf(newHigh, count), Arrays.copyOf(newLow, count));
     }
 
-    /** Who is in one of them. */
+    /** Returns the union. */
     public AddressSet or(AddressSet other) {
         return isEmpty() ? other : other.isEmpty() ? this : with(other, (one, two) -> one || two);
     }
 
-    /** Who is in both. */
+    /** Returns the intersection. */
     public AddressSet and(AddressSet other) {
         return with(other, (one, two) -> one && two);
     }
 
-    /** Who is in this one and not in the other. */
+    /** Returns the difference. */
     public AddressSet minus(AddressSet other) {
         return other.isEmpty() ? this : with(other, (one, two) -> one && !two);
     }
@@ -228,7 +231,7 @@ public final class AddressSet {
         return high.length == 0;
     }
 
-    /** Whether everybody is in it. */
+    /** Whether the set contains every address. */
     public boolean isAll() {
         return equals(all(ipv6));
     }
@@ -253,13 +256,13 @@ public final class AddressSet {
         return share(Cidr.enclosing(ipv6 ? "::/0" : "0.0.0.0/0").orElseThrow()) > 0.5;
     }
 
-    /** How much of a network is in it, from 0 to 1. */
+    /** Returns the fraction of a network that is in the set, from 0 to 1. */
     public double share(Cidr network) {
         AddressSet there = and(of(ipv6, List.of(network)));
         double size = 0;
         for (int i = 0; i < there.high.length; i += 2) {
             boolean endless = i + 1 == there.high.length;
-            // The difference is taken in integers: a double cannot hold the two ends of a small IPv6 network apart.
+            // Subtract as integers: a double cannot distinguish the two ends of a small IPv6 network.
             long upper = endless ? 0 : there.high[i + 1];
             long lower = endless ? 0 : there.low[i + 1];
             long borrow = Long.compareUnsigned(lower, there.low[i]) < 0 ? 1 : 0;
@@ -279,7 +282,7 @@ public final class AddressSet {
         return half >= 0 ? half : half + Math.pow(2, 64);
     }
 
-    /** The fewest networks that it consists of, in their order; no more of them than asked for. */
+    /** Returns the smallest list of networks that forms the set, in order, up to a limit. */
     public List<Cidr> networks(int most) {
         List<Cidr> networks = new ArrayList<>();
         for (int i = 0; i < high.length && networks.size() < most; i += 2) {
@@ -305,7 +308,7 @@ public final class AddressSet {
         }
     }
 
-    /** How many parts without a gap it has. */
+    /** Returns the number of contiguous ranges. */
     public int parts() {
         return (high.length + 1) / 2;
     }

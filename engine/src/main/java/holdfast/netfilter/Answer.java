@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who may open a connection.
+ * The source addresses that can open a connection.
  *
- * @param in who surely gets in
- * @param doubt of whom it is not known: a rule that is not understood, or that looks at more than who and where, may
- *     decide
- * @param decisions which rules decided, in their order; the first of them only, where there are very many
+ * @param in the addresses that are certainly allowed
+ * @param doubt the addresses with an unknown result, which depends on an unrecognized rule or on more than the source
+ *     and destination
+ * @param decisions the deciding rules in order; truncated if there are very many
  */
 public record Answer(AddressSet in, AddressSet doubt, List<Decision> decisions) {
 
@@ -21,7 +21,7 @@ public record Answer(AddressSet in, AddressSet doubt, List<Decision> decisions) 
     public enum Deed {
         LET_IN,
         KEPT_OUT,
-        /** Sent back to where its chain was entered from: Proxmox's own way to let somebody in. */
+        /** Returned to the calling chain, which is how Proxmox VE accepts a packet. */
         PASSED_ON,
         /** Changed the destination or the source. */
         TRANSLATED,
@@ -30,10 +30,10 @@ public record Answer(AddressSet in, AddressSet doubt, List<Decision> decisions) 
     }
 
     /**
-     * What a rule decided about somebody.
+     * The effect of a rule on some addresses.
      *
-     * @param rules as the kernel's own list has it; several that stand together count as one
-     * @param who about whom
+     * @param rules the rule as the kernel lists it; merged adjacent rules count as one
+     * @param who the affected addresses
      */
     public record Decision(List<Rule.Text> rules, AddressSet who, Deed deed) {
         private String about(InetAddress sender) {
@@ -53,15 +53,15 @@ public record Answer(AddressSet in, AddressSet doubt, List<Decision> decisions) 
         return new Answer(AddressSet.none(ipv6), AddressSet.none(ipv6), List.of());
     }
 
-    /** Who gets in or may get in. */
+    /** Returns the addresses that are or may be allowed. */
     public AddressSet possible() {
         return in.or(doubt);
     }
 
-    /** Who gets through one of them. */
+    /** Returns the addresses that are allowed by either result. */
     public Answer or(Answer other) {
         AddressSet sure = in.or(other.in);
-        // An address that gets in by one route is not explained by the rules of another.
+        // An address that is allowed on one route is not explained by the rules of another.
         List<Decision> both = new ArrayList<>(without(other.in.minus(in).or(other.doubt.minus(possible()))));
         if (both.size() < MOST_DECISIONS) {
             both.addAll(other.without(in.or(doubt.minus(other.in))));
@@ -76,13 +76,13 @@ public record Answer(AddressSet in, AddressSet doubt, List<Decision> decisions) 
     }
 
     /**
-     * The same for a service with an access list of its own.
+     * Applies a service's own access list.
      *
-     * @param served who the list surely admits
-     * @param perhaps who it may admit, including {@code served}
+     * @param served the addresses that the list certainly allows
+     * @param perhaps those that it may allow, including {@code served}
      */
     Answer refusing(AddressSet served, AddressSet perhaps, String list) {
-        List<Rule.Text> text = List.of(new Rule.Text("its own list, " + list, List.of()));
+        List<Rule.Text> text = List.of(new Rule.Text("the service's access list, " + list, List.of()));
         List<Decision> all = new ArrayList<>(decisions);
         all.add(new Decision(text, perhaps.minus(served), Deed.PERHAPS));
         all.add(new Decision(text, perhaps.complement(true), Deed.KEPT_OUT));
@@ -90,7 +90,7 @@ public record Answer(AddressSet in, AddressSet doubt, List<Decision> decisions) 
         return new Answer(sure, possible().and(perhaps).minus(sure), all);
     }
 
-    /** Only these callers are asked about. */
+    /** Restricts the result to these source addresses. */
     public Answer of(AddressSet callers) {
         return new Answer(
                 in.and(callers),
@@ -102,7 +102,7 @@ public record Answer(AddressSet in, AddressSet doubt, List<Decision> decisions) 
                         .toList());
     }
 
-    /** The rule that decides about somebody; empty where there is none at all, and everybody gets in. */
+    /** Returns the deciding rule for an address; empty if no rule applies and it is allowed. */
     public Optional<String> rule(InetAddress sender) {
         Optional<String> by = Optional.empty();
         for (Decision decision : decisions) {
@@ -130,7 +130,7 @@ public record Answer(AddressSet in, AddressSet doubt, List<Decision> decisions) 
         return first(Deed.TRANSLATED, sender);
     }
 
-    /** Whether this address's connection is translated to the service and dropped on its way there. */
+    /** Whether this address's connection is translated to the service and then dropped. */
     public boolean isDroppedAfterTranslation(InetAddress sender) {
         return translation(sender).isPresent() && first(Deed.KEPT_OUT, sender).isPresent();
     }
@@ -142,7 +142,7 @@ public record Answer(AddressSet in, AddressSet doubt, List<Decision> decisions) 
                 .map(decision -> decision.about(sender));
     }
 
-    /** The rule that decides about the first of these. */
+    /** Returns the deciding rule for the first of these addresses. */
     public Optional<String> rule(AddressSet some) {
         return some.first().flatMap(this::rule);
     }

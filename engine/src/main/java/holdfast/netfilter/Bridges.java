@@ -19,19 +19,19 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * To which of the machine's own interfaces the frames of its guests come, by the kernel's bridges and their VLANs (net/bridge:
- * br_input.c, br_vlan.c). A guest may put any tag on a frame; a bridge that does not filter VLANs lets it through, and one that does
- * takes those that the guest's port is allowed: without a tag in its configuration that is all of them (pve-common, PVE/Network.pm,
- * {@code bridge_add_interface}). Cables and switches are not followed.
+ * Determines which of the node's interfaces its guests' frames reach, from the kernel's bridges and VLANs (net/bridge:
+ * br_input.c, br_vlan.c). A guest can put any tag on a frame. A bridge without VLAN filtering passes it; one with
+ * filtering accepts the tags allowed on the guest's port, which is all of them if the guest's configuration has no tag
+ * (pve-common, PVE/Network.pm, {@code bridge_add_interface}). Physical cables and switches are not followed.
  */
 public final class Bridges {
 
     /**
-     * What a guest is plugged in with.
+     * A guest's network interface.
      *
-     * @param guest its number
+     * @param guest its VMID
      * @param name such as {@code tap100i0}
-     * @param reached the machine's interfaces that its frames come to
+     * @param reached the node's interfaces that its frames reach
      */
     public record Nic(int guest, String name, Reading<SortedSet<String>> reached) {}
 
@@ -40,7 +40,7 @@ public final class Bridges {
     /** Which VLANs may pass a port of a bridge that filters them. */
     private record Vlans(BitSet allowed, BitSet untagged, Optional<Integer> own) {
 
-        /** Frames by their tags, 0 for none, as the VLANs that they are in. */
+        /** Maps the tags of incoming frames (0 for untagged) to VLANs. */
         BitSet in(BitSet tags) {
             BitSet inside = (BitSet) allowed.clone();
             inside.and(tags);
@@ -61,10 +61,10 @@ public final class Bridges {
     private static final int UNTAGGED = 0;
     private static final int TAGS = 4095;
 
-    /** SDN makes one for each of its networks at most. */
+    /** SDN creates at most one veth pair per network. */
     private static final int MOST_CABLES = 1000;
 
-    /** More than the networks of the largest hosts take; what is beyond comes from a node that wants to keep us busy. */
+    /** More than the largest real hosts need; limits the work that a malicious node can cause. */
     private static final long MOST_STEPS = 50_000_000;
 
     private static final Pattern NIC = Pattern.compile("(?:tap|veth)(\\d{1,9})i\\d+");
@@ -79,14 +79,14 @@ public final class Bridges {
     private final Map<String, Vlans> filters = new HashMap<>();
     private final List<Nic> nics = new ArrayList<>();
 
-    /** Ports of Open vSwitch that look like cards: what leaves by them comes in there. */
+    /** Open vSwitch ports that appear as normal interfaces: frames sent on them enter the switch. */
     private final Set<String> switched = new HashSet<>();
 
     private long steps;
 
     private Bridges() {}
 
-    /** Understands the sections {@code links} and {@code vlans} of {@code rules.pl}. */
+    /** Parses the sections {@code links} and {@code vlans} of {@code rules.pl}. */
     static Reading<Bridges> of(Sections sections) {
         return sections.text("links").then(links -> {
             Bridges bridges = new Bridges();
@@ -108,7 +108,7 @@ public final class Bridges {
                 }
             }
             if (bridges.peers.size() > MOST_CABLES) {
-                return Reading.unknown("there are more cables between bridges than are followed");
+                return Reading.unknown("too many veth pairs between bridges to analyze");
             }
             if (bridges.bridges.containsValue(true)) {
                 switch (sections.text("vlans")) {
@@ -123,7 +123,11 @@ public final class Bridges {
         });
     }
 
-    /** @param json {@code bridge -j -compressvlans vlan show} */
+    /**
+     * Parses the VLAN filters.
+     *
+     * @param json the output of {@code bridge -j -compressvlans vlan show}
+     */
     private void filter(String json) {
         for (JsonNode port : JsonMapper.builder().build().readTree(json)) {
             BitSet allowed = new BitSet();
@@ -148,7 +152,7 @@ public final class Bridges {
         }
     }
 
-    /** Hundreds of guests are plugged in alike: each way is gone once. */
+    /** Hundreds of guests can be connected identically, so each path is traced once. */
     private void plug(List<String[]> plugged) {
         Map<List<Object>, Reading<SortedSet<String>>> known = new HashMap<>();
         for (String[] nic : plugged) {
@@ -176,15 +180,15 @@ public final class Bridges {
             way.arrive(port, everything);
         } else {
             return Reading.unknown(
-                    "%s is plugged into %s, which is no bridge of the kernel",
+                    "%s is connected to %s, which is not a Linux bridge",
                     name, bridge.equals("-") ? "Open vSwitch" : bridge);
         }
         return way.unknown.isEmpty()
                 ? Reading.known(Collections.unmodifiableSortedSet(way.reached))
-                : Reading.unknown("where %s leads is not told", way.unknown.first());
+                : Reading.unknown("could not trace traffic through %s", way.unknown.first());
     }
 
-    /** The way of a guest's frames. */
+    /** The path of a guest's frames. */
     private final class Way {
         private final SortedSet<String> reached = new TreeSet<>();
         private final SortedSet<String> unknown = new TreeSet<>();
@@ -222,17 +226,17 @@ public final class Bridges {
         private boolean isTooFar(int further) {
             steps += further;
             if (steps > MOST_STEPS) {
-                unknown.add("a net of more bridges and VLANs than are followed");
+                unknown.add("a network with too many bridges and VLANs");
             }
             return steps > MOST_STEPS;
         }
 
         private Vlans vlans(String port) {
-            // A port without any is not listed (iproute2, bridge/vlan.c).
+            // A port without VLANs is not listed (iproute2, bridge/vlan.c).
             return filters.getOrDefault(port, new Vlans(new BitSet(), new BitSet(), Optional.empty()));
         }
 
-        /** Frames that come in by an interface: a bridge takes those of its ports, whatever their tags. */
+        /** Traces frames that arrive on an interface. A bridge receives those of its ports, whatever their tags. */
         void arrive(String link, BitSet tags) {
             if (isTooFar(1 + vlans.size())) {
                 return;
@@ -254,16 +258,16 @@ public final class Bridges {
             } else if (master.equals("ovs-system")) {
                 unknown.add(link);
             }
-            // What is left is in a VRF, as an SDN's EVPN zone has them.
+            // Anything else is in a VRF, as used by SDN EVPN zones.
         }
     }
 
-    /** Whether an interface takes the frames of one VLAN. */
+    /** Whether an interface is a VLAN interface. */
     public boolean isVlan(String link) {
         return vlans.stream().anyMatch(vlan -> vlan.name().equals(link));
     }
 
-    /** What the guests that run are plugged in with. */
+    /** Returns the network interfaces of the running guests. */
     public List<Nic> nics() {
         return List.copyOf(nics);
     }

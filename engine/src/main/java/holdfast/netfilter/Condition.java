@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One condition of a rule, as far as the first packet of a connection can meet it. */
+/** One condition of a rule, as it applies to the first packet of a connection. */
 sealed interface Condition {
 
     Condition UNRECOGNIZED = new Unrecognized();

@@ -3,9 +3,9 @@ package holdfast.netfilter;
 import java.net.InetAddress;
 
 /**
- * A new TCP connection that somebody tries to open.
+ * An attempted new connection.
  *
- * @param to the node's own address
- * @param arrival the interface on which it comes in
+ * @param to the destination address on the node
+ * @param arrival the incoming interface
  */
 public record Connection(InetAddress to, int port, String arrival) {}

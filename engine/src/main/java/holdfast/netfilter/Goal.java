@@ -3,7 +3,7 @@ package holdfast.netfilter;
 import java.util.function.Predicate;
 
 /**
- * Where a packet must arrive to count as let in.
+ * Where a packet must arrive to count as accepted.
  *
  * @param endpoint where a translation with an unknown target is assumed to lead
  * @param destination tests the packet after the routing decision

@@ -13,14 +13,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The machine's interfaces: its own addresses there, and who is behind each. A connection needs answers, and these take the
- * way that the routes say: nobody else can open one through that interface.
+ * The node's interfaces, with their addresses and the addresses routed through each. A connection needs replies, which
+ * follow the routes, so no other address can open one through that interface.
  *
- * @param addresses the machine's own, by interface
- * @param ipv4 who is behind each interface, by IPv4
- * @param ipv6 the same by IPv6
+ * @param addresses the node's addresses, by interface
+ * @param ipv4 the IPv4 addresses routed through each interface
+ * @param ipv6 the same for IPv6
  * @param attached the routes without a gateway
- * @param unrecognized the lines that were not understood
+ * @param unrecognized the lines that could not be parsed
  */
 record Interfaces(
         Map<String, List<InetAddress>> addresses,
@@ -46,9 +46,11 @@ record Interfaces(
     }
 
     /**
+     * Parses addresses and routes.
+     *
      * @param shown {@code ip -o addr show}
      * @param routes {@code ip -o -4 route show table all type unicast}
-     * @param routes6 the same by IPv6
+     * @param routes6 the same for IPv6
      */
     static Interfaces parse(String shown, String routes, String routes6) {
         Map<String, List<InetAddress>> addresses = new HashMap<>();
@@ -113,8 +115,7 @@ record Interfaces(
                 .sorted(Comparator.comparingInt(route -> route.network().prefix()))
                 .toList();
         for (int start = 0; start < narrowLast.size(); ) {
-            // Routes of one length do not overlap, but for one and the same network by several ways: each of them
-            // counts.
+            // Routes with the same prefix length overlap only if they are for the same network; each of those counts.
             int prefix = narrowLast.get(start).network().prefix();
             links.clear();
             List<Cidr> all = new ArrayList<>();
@@ -177,7 +178,10 @@ record Interfaces(
                 .toList();
     }
 
-    /** All routable addresses of the node, those of this interface first: the kernel answers for each of them everywhere. */
+    /**
+     * Returns all routable addresses of the node, this interface's first: the kernel accepts each of them on every
+     * interface.
+     */
     List<InetAddress> own(String link, boolean wantsIpv6) {
         return Stream.concat(Stream.of(link), addresses.keySet().stream().sorted())
                 .flatMap(name -> addresses(name, wantsIpv6).stream())

@@ -13,14 +13,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The kernel's sets of addresses, as {@code ipset save} prints them.
+ * The kernel's address sets, as {@code ipset save} prints them.
  *
- * @param addresses who is in a set that knows addresses alone
- * @param large the share of the address space in each set whose members stayed on the node
+ * @param addresses the members of each set that contains only addresses
+ * @param large the share of the address space in each set that was too large to transfer
  */
 record IpSets(Map<String, AddressSet> addresses, Map<String, Double> large) {
 
-    /** None at all. */
+    /** No sets. */
     static final IpSets NONE = new IpSets(Map.of(), Map.of());
 
     private static final Set<String> KINDS = Set.of("hash:net", "hash:ip", "bitmap:ip");
@@ -37,14 +37,14 @@ record IpSets(Map<String, AddressSet> addresses, Map<String, Double> large) {
         large = Map.copyOf(large);
     }
 
-    /** An entry, or one that takes a part of a wider one out again. */
+    /** An entry, or a {@code nomatch} exception to a wider one. */
     private record Entry(Cidr network, boolean not) {}
 
     private static final class Draft {
         private final boolean ipv6;
         private final boolean lists;
 
-        /** With the option netmask, each member stands for a network of that size. */
+        /** With the netmask option, each member represents a network of that size. */
         private final String prefix;
 
         private final List<Entry> entries = new ArrayList<>();
@@ -59,8 +59,8 @@ record IpSets(Map<String, AddressSet> addresses, Map<String, Double> large) {
     }
 
     /**
-     * Understands {@code create NAME KIND …} and {@code add NAME ENTRY [nomatch]}; {@code large NAME SHARE} says that its
-     * members stayed on the node. A set with anything else in it is left out, so that any address may be a member.
+     * Parses {@code create NAME KIND …}, {@code add NAME ENTRY [nomatch]}, and {@code large NAME SHARE} for a set that
+     * was not transferred. A set with any other content is omitted, so that any address may be a member.
      */
     static IpSets parse(String save) {
         Map<String, Draft> drafts = new HashMap<>();
@@ -119,7 +119,7 @@ record IpSets(Map<String, AddressSet> addresses, Map<String, Double> large) {
         return networks.isPresent();
     }
 
-    /** The narrowest network that an address lies in decides. */
+    /** The most specific network that contains an address decides. */
     private static AddressSet who(Draft draft) {
         if (draft.entries.stream().noneMatch(Entry::not)) {
             return AddressSet.of(

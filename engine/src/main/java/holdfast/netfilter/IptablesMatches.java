@@ -75,7 +75,11 @@ record IptablesMatches(boolean ipv6, Transport transport, IpSets sets, Set<Strin
         }
     }
 
-    /** @param words the part of a rule between its chain and its target */
+    /**
+     * Parses the matches of a rule.
+     *
+     * @param words the part of the rule between its chain and its target
+     */
     List<Condition> parse(List<String> words) {
         List<Condition> conditions = new ArrayList<>();
         List<Option> options = new ArrayList<>();

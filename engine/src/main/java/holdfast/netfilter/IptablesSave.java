@@ -66,7 +66,11 @@ final class IptablesSave {
         this.matches = matches;
     }
 
-    /** @param transport conditions for other protocols never match */
+    /**
+     * Parses a rule set.
+     *
+     * @param transport conditions for other protocols never match
+     */
     static Ruleset parse(String save, boolean ipv6, Transport transport, IpSets sets) {
         Set<String> filled =
                 FILLED_SET.matcher(save).results().map(set -> set.group(1)).collect(Collectors.toSet());

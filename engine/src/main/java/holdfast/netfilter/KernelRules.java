@@ -20,17 +20,17 @@ public final class KernelRules {
 
     private final Sections sections;
 
-    /** Several checks ask for it, one right after the other; it may be too large to be kept for longer. */
+    /** Weakly cached: several checks need it in succession, but it can be too large to retain. */
     private volatile WeakReference<Reading<PacketFilter>> filter = new WeakReference<>(null);
 
     private final Map<Boolean, Reading<ProxmoxChains>> chains = new ConcurrentHashMap<>();
 
     private KernelRules(Sections sections) {
         this.sections = sections;
-        // These are always asked for.
+        // These sections are always present.
         for (String name : List.of("sockets", "addresses", "routes")) {
             if (sections.section(name).isEmpty()) {
-                throw new IllegalArgumentException("the answers about the kernel's rules are not complete");
+                throw new IllegalArgumentException("the kernel firewall data is incomplete");
             }
         }
     }
@@ -56,7 +56,7 @@ public final class KernelRules {
     /** An address that others can reach, on any interface. */
     private static final Pattern GLOBAL_IPV6 = Pattern.compile("\\s(?!fe80:|::1/)\\p{XDigit}*:[\\p{XDigit}:]+/");
 
-    /** Whether others can reach this node by IPv6; unknown counts as yes. */
+    /** Whether other hosts can reach this node over IPv6; unknown counts as yes. */
     public boolean speaksIpv6() {
         return !(sections.text("addresses") instanceof Reading.Known<String>(var addresses))
                 || GLOBAL_IPV6.matcher(addresses).find();
@@ -89,7 +89,7 @@ public final class KernelRules {
                 });
     }
 
-    /** All of it as one answer to who can open which connection. */
+    /** Returns the combined packet filter of all back ends. */
     public Reading<PacketFilter> understood() {
         Reading<PacketFilter> made = filter.get();
         if (made == null) {
@@ -99,12 +99,12 @@ public final class KernelRules {
         return made.then(known -> Reading.known(known.unasked()));
     }
 
-    /** Where the machine's guests are plugged in. */
+    /** Returns how the node's guests are connected. */
     public Reading<Bridges> bridges() {
         return Bridges.of(sections);
     }
 
-    /** What waits for others, this machine's own business included. */
+    /** Returns the listening sockets, including loopback-only ones. */
     public Reading<List<ListeningSocket>> sockets() {
         return sections.text("sockets").then(text -> Reading.known(ListeningSocket.parse(text)));
     }

@@ -9,13 +9,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A socket that waits for others.
+ * A listening socket.
  *
- * @param address empty where it takes all addresses of its families
- * @param ipv4 whether it takes connections over IPv4
- * @param ipv6 whether it takes connections over IPv6
- * @param link the only interface that it listens on, where it says so
- * @param program who waits there, without what a process adds to its name ("pveproxy worker"); empty where the kernel itself does
+ * @param address empty if it listens on all addresses of its families
+ * @param ipv4 whether it accepts IPv4 connections
+ * @param ipv6 whether it accepts IPv6 connections
+ * @param link the interface that it is bound to, if any
+ * @param program the program name without a suffix such as in "pveproxy worker"; empty for a kernel socket
  */
 public record ListeningSocket(
         Transport transport,
@@ -33,7 +33,7 @@ public record ListeningSocket(
     /** These hold a published container port open while destination NAT sends its connections to the container. */
     private static final Set<String> PUBLISHERS = Set.of("docker-proxy", "dockerd", "conmon");
 
-    /** Understands {@code ss -H -ltunp}: {@code *} is both families, {@code [::]} IPv6 alone. */
+    /** Parses {@code ss -H -ltunp}: {@code *} means both families, {@code [::]} only IPv6. */
     static List<ListeningSocket> parse(String sockets) {
         return sockets.lines()
                 .map(line -> LINE.matcher(line.strip() + " "))
@@ -85,7 +85,7 @@ public record ListeningSocket(
         return PUBLISHERS.contains(program);
     }
 
-    /** Whether nobody but this machine reaches it. */
+    /** Whether only this machine can reach it. */
     public boolean isLocal() {
         return address.filter(InetAddress::isLoopbackAddress).isPresent()
                 || link.filter("lo"::equals).isPresent();

@@ -20,7 +20,11 @@ record LoginAccess(Optional<List<Cidr>> networks, List<String> ports) {
     private static final Pattern WILDCARD = Pattern.compile(
             "(?:((?:\\d{1,3}\\.){1,3})[\\d.]*|((?:\\p{XDigit}{1,4}:){1,7})[\\p{XDigit}:]*)[*?][\\p{XDigit}.:*?]*");
 
-    /** @param settings lines of {@code sshd -T}, such as {@code allowusers root@10.0.0.0/8 ops@192.0.2.*} */
+    /**
+     * Parses the sshd settings.
+     *
+     * @param settings lines of {@code sshd -T}, such as {@code allowusers root@10.0.0.0/8 ops@192.0.2.*}
+     */
     static LoginAccess parse(String settings) {
         List<String> ports = values(settings, "listenaddress")
                 .map(address -> address.substring(address.lastIndexOf(':') + 1))

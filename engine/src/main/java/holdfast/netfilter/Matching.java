@@ -6,7 +6,11 @@ import holdfast.netfilter.Condition.Side;
 /** Tests the conditions of rules for one client, and records which other clients would get the same results. */
 final class Matching {
 
-    /** @param who the source addresses that {@code fit} applies to; all others do not match */
+    /**
+     * The result of a match.
+     *
+     * @param who the source addresses that {@code fit} applies to; all others do not match
+     */
     record Match(Fit fit, AddressSet who) {}
 
     private final Netfilter netfilter;
@@ -17,7 +21,11 @@ final class Matching {
     private int lastPort = Condition.Ports.ALL.to();
     private boolean adjustable;
 
-    /** @param adjusting whether the client tries to influence rate limits and similar conditions */
+    /**
+     * Creates a matcher for one client.
+     *
+     * @param adjusting whether the client tries to influence rate limits and similar conditions
+     */
     Matching(Netfilter netfilter, Connection connection, int sourcePort, boolean adjusting) {
         this.netfilter = netfilter;
         this.connection = connection;

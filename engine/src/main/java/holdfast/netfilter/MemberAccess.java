@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Who reaches SSH and the API of other cluster members through this node's source NAT. Those connections arrive with this node's
- * address, which the other members trust.
+ * Determines which addresses reach SSH and the API of other cluster members through this node's source NAT. Those
+ * connections arrive with this node's address, which the other members trust.
  *
  * @param members the addresses of all members, including this node
  */
@@ -44,14 +44,14 @@ public record MemberAccess(PacketFilter filter, List<InetAddress> members) {
                 .toList();
     }
 
-    /** Who reaches the service from behind an interface, with this node as the gateway. */
+    /** Returns the addresses behind an interface that reach the service with this node as their gateway. */
     public Answer routed(Endpoint service, String link) {
         return netfilter(service)
                 .ask(new Connection(service.address(), service.port(), link), goal(service))
                 .of(filter.behind(link, service.isIpv6()).minus(AddressSet.LINK_LOCAL.inFamily(service.isIpv6())));
     }
 
-    /** Who reaches the service through a forwarded port of this node, by that port. */
+    /** Returns the addresses that reach the service through a forwarded port of this node, by port. */
     public SortedMap<Integer, Answer> forwarded(Endpoint service) {
         Netfilter netfilter = netfilter(service);
         List<Netfilter.Translation> translations = netfilter.translations().stream()

@@ -37,7 +37,11 @@ record Netfilter(
 
     record BaseChain(Ruleset rules, Ruleset.Hook hook) {}
 
-    /** @param conditions those of its rule */
+    /**
+     * A NAT rule.
+     *
+     * @param conditions the rule's conditions
+     */
     record Translation(List<Condition> conditions, Action.Translate target) {
         boolean leadsTo(int port) {
             return target.ports().filter(range -> range.has(port)).isPresent();
@@ -134,12 +138,12 @@ record Netfilter(
                 .toList();
     }
 
-    /** Who reaches the goal with this connection. */
+    /** Returns the addresses that reach the goal with this connection. */
     Answer ask(Connection connection, Goal goal) {
         return tryAll(connection, goal).answer();
     }
 
-    /** Who reaches the goal through a port that is redirected to it, by the first port of each range. */
+    /** Returns the addresses that reach the goal through a redirected port, by the first port of each range. */
     SortedMap<Integer, Answer> askOtherPorts(InetAddress to, String arrival, Goal goal) {
         SortedMap<Integer, Answer> answers = new TreeMap<>();
         Goal redirected = goal.redirected();

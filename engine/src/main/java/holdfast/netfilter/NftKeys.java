@@ -30,7 +30,11 @@ final class NftKeys {
 
     private NftKeys() {}
 
-    /** @param kind {@code named} for a named set or map, {@code element} for one of its elements */
+    /**
+     * Whether all keys of an object are known.
+     *
+     * @param kind {@code named} for a named set or map, {@code element} for one of its elements
+     */
     static boolean areKnown(String kind, JsonNode body) {
         Set<String> keys = KNOWN.get(kind);
         return keys == null || keys.containsAll(body.propertyNames());

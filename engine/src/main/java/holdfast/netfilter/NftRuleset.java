@@ -30,7 +30,7 @@ final class NftRuleset {
 
     private static final Set<String> ACTIVE_TABLE_FLAGS = Set.of("owner", "persist");
 
-    /** Stands for the chains that run on bridges and their ports, before the interface that has the address. */
+    /** Represents the chains that run on bridges and their ports, before the interface that has the address. */
     private static final String EARLIER = "bridge and netdev tables";
 
     private final boolean ipv6;
@@ -45,7 +45,12 @@ final class NftRuleset {
         this.listed = listed;
     }
 
-    /** @param listed the tables of the family {@code ip} or {@code ip6} that are skipped because iptables-save lists them */
+    /**
+     * Parses a rule set.
+     *
+     * @param listed the tables of the family {@code ip} or {@code ip6} that are skipped because iptables-save lists
+     *     them
+     */
     static Ruleset parse(String json, boolean ipv6, Transport transport, Set<String> listed) {
         return new NftRuleset(ipv6, listed).read(JSON.readTree(json).path("nftables"), transport);
     }

@@ -20,7 +20,11 @@ final class NftTable {
     private final Set<String> updated = new HashSet<>();
     private JsonNode flags = MissingNode.getInstance();
 
-    /** @param name the family and the table */
+    /**
+     * Creates an empty table.
+     *
+     * @param name the family and the table name
+     */
     NftTable(String name) {
         this.name = name;
     }
@@ -43,7 +47,11 @@ final class NftTable {
                 object);
     }
 
-    /** @param reference such as {@code @admins} or {@code limit ssh} */
+    /**
+     * Returns a named object.
+     *
+     * @param reference such as {@code @admins} or {@code limit ssh}
+     */
     JsonNode object(String reference) {
         return objects.getOrDefault(reference, MissingNode.getInstance());
     }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/** A rule of nftables as people write it, from the JSON that is easier to understand: for messages alone. */
+/** Renders the JSON of an nftables rule in nft syntax, for messages only. */
 final class NftText {
 
     private static final Map<String, String> OPERATORS = Map.of("==", "", "in", "", "!=", "!= ");

@@ -14,7 +14,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Who can open a connection to a node, according to iptables in both of its back ends, nftables, and the services' own lists. */
+/**
+ * Determines which addresses can connect to a node, according to both iptables back ends, nftables, and the services'
+ * own access lists.
+ */
 public final class PacketFilter {
 
     /** How many rules are tested for all queries together. A node could send chains that jump to each other in a loop. */
@@ -45,7 +48,7 @@ public final class PacketFilter {
         this.unrecognized = List.copyOf(unrecognized);
     }
 
-    /** The same with a new budget. */
+    /** Returns a copy with a new budget. */
     PacketFilter unasked() {
         return new PacketFilter(netfilters, sockets, proxies, logins, unrecognized, false);
     }
@@ -94,17 +97,23 @@ public final class PacketFilter {
         return interfaces.networks(link);
     }
 
-    /** Who can connect to a socket through any port; empty if it cannot be addressed in this family. */
+    /**
+     * Returns the addresses that can connect to a socket through any port; empty if it cannot be addressed in this
+     * family.
+     */
     public Optional<Answer> callers(ListeningSocket socket, boolean ipv6) {
         return callersByPort(socket, ipv6).values().stream().reduce(Answer::or);
     }
 
-    /** Who can connect to a socket, by the port that they connect to: its own, or one that is redirected to it. */
+    /**
+     * Returns the addresses that can connect to a socket, by destination port: its own, or one that is redirected to
+     * it.
+     */
     public SortedMap<Integer, Answer> callersByPort(ListeningSocket socket, boolean ipv6) {
         return fromAllLinks(ipv6, link -> fromLink(socket, ipv6, link, Optional.empty()));
     }
 
-    /** Who reaches a socket by connecting to this port. */
+    /** Returns the addresses that reach a socket by connecting to this port. */
     public Optional<Answer> callersOfPort(ListeningSocket socket, boolean ipv6, int port) {
         return Optional.ofNullable(fromAllLinks(ipv6, link -> fromLink(socket, ipv6, link, Optional.of(port)))
                 .get(port));
@@ -115,7 +124,7 @@ public final class PacketFilter {
         return fromLink(socket, ipv6, link, Optional.empty()).values().stream().reduce(Answer::or);
     }
 
-    /** Whose connections to this port are forwarded to another host. */
+    /** Returns the addresses whose connections to this port are forwarded to another host. */
     public Answer forwarded(Transport transport, int port, boolean ipv6) {
         Netfilter netfilter = netfilter(ipv6, transport);
         return fromAllLinks(
@@ -146,7 +155,7 @@ public final class PacketFilter {
             return new TreeMap<>();
         }
         List<InetAddress> own = interfaces.own(link, ipv6);
-        // Without a routable address, a neighbour can still use the link-local one.
+        // Without a routable address, a neighbor can still use the link-local one.
         List<InetAddress> bound =
                 socket.address().map(List::of).orElse(own.isEmpty() ? interfaces.addresses(link, ipv6) : own);
         List<Netfilter.Translation> translations = netfilter.translationsTo(set -> bound.stream()
@@ -190,6 +199,8 @@ public final class PacketFilter {
     }
 
     /**
+     * Evaluates connections on one interface.
+     *
      * @param port empty for the goal's own port and all ports that are redirected to it
      * @param goals the goal for an address and a port; the port is 0 for the search through all ports
      */

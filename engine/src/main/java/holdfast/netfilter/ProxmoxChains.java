@@ -49,7 +49,11 @@ public record ProxmoxChains(
         unrecognized = List.copyOf(unrecognized);
     }
 
-    /** @param save the table {@code filter} as iptables-save(8) prints it */
+    /**
+     * Analyzes the iptables chains.
+     *
+     * @param save the table {@code filter} as iptables-save(8) prints it
+     */
     static ProxmoxChains ofIptables(String save, boolean ipv6, IpSets sets) {
         List<Ruleset> rulesets = Stream.of(Transport.values())
                 .map(transport -> IptablesSave.parse(save, ipv6, transport, sets))
@@ -104,14 +108,18 @@ public record ProxmoxChains(
                         .toList());
     }
 
-    /** @param suspicious whether a condition or target that is not recognized is assumed to accept everything */
+    /**
+     * A search for accepting rules.
+     *
+     * @param suspicious whether an unrecognized condition or target is assumed to accept everything
+     */
     private record Search(Ruleset ruleset, boolean suspicious) {
 
         /** Searches a chain up to the jump into the firewall's next chain. */
         Optional<String> bypass(String chain, int depth) {
             for (Rule rule : rules(ruleset, chain)) {
                 if (depth > DEPTH || Set.of(HOOK, HOST).contains(target(rule))) {
-                    // A jump with conditions lets the other packets pass the firewall by.
+                    // A conditional jump lets all other packets bypass the firewall.
                     return depth == 0 && suspicious && !rule.conditions().isEmpty()
                             ? Optional.of(rule.texts().getFirst().text())
                             : Optional.empty();

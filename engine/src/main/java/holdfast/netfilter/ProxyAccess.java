@@ -10,18 +10,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The access list of pveproxy and spiceproxy in {@code /etc/default/pveproxy}. {@code POLICY} decides about an address that is in
- * both lists or in neither, so {@code ALLOW_FROM} alone refuses nobody (pve-http-server, APIServer/AnyEvent.pm).
+ * The access list of pveproxy and spiceproxy in {@code /etc/default/pveproxy}. {@code POLICY} decides for an address
+ * that is in both lists or in neither, so {@code ALLOW_FROM} alone blocks nothing (pve-http-server,
+ * APIServer/AnyEvent.pm).
  *
  * @param policy {@code POLICY}
- * @param literal false if the file, which bash evaluates, has more than assignments of literal values
+ * @param literal false if the file, which bash evaluates, contains more than literal assignments
  */
 record ProxyAccess(Networks allowed, Networks denied, String policy, boolean literal) {
 
     private static final Pattern LINE =
             Pattern.compile("\\s*(?:export\\s+)?(ALLOW_FROM|DENY_FROM|POLICY)=([\"']?)([^\"'#]*?)\\2(?:\\s+#.*|\\s*)");
 
-    /** @param complete false if an entry was not recognized */
+    /**
+     * A list of networks.
+     *
+     * @param complete false if an entry was not recognized
+     */
     record Networks(List<Cidr> known, boolean complete) {
 
         static Networks parse(String list) {

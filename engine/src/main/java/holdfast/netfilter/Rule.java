@@ -4,14 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A rule of a chain, or several that stand together and differ only in whose packets they are about.
+ * A rule, or several adjacent rules that differ only in their source addresses.
  *
- * @param texts as the kernel's own list has them, and whom each is about
- * @param conditions all of them have to be met
+ * @param texts each rule as the kernel lists it, with its source addresses
+ * @param conditions all must be met
  */
 record Rule(List<Text> texts, List<Condition> conditions, Action action) {
 
-    /** @param who empty for everybody whom the conditions leave */
+    /**
+     * The text of one rule.
+     *
+     * @param who its source addresses; empty for all that meet the conditions
+     */
     record Text(String text, List<AddressSet> who) {}
 
     Rule {
@@ -23,7 +27,9 @@ record Rule(List<Text> texts, List<Condition> conditions, Action action) {
         this(List.of(new Text(text, List.of())), conditions, action);
     }
 
-    /** The same rules, with long lists of senders as one rule each: lists of a hundred thousand are for blocked addresses. */
+    /**
+     * Merges adjacent rules that differ only in their source address: block lists can have a hundred thousand entries.
+     */
     static List<Rule> together(List<Rule> rules) {
         List<Rule> fewer = new ArrayList<>();
         for (int start = 0; start < rules.size(); ) {
@@ -63,7 +69,7 @@ record Rule(List<Text> texts, List<Condition> conditions, Action action) {
                 .toList();
     }
 
-    /** Whether whoever meets one of the two, or both, fares alike: a jump leads each of them back to the next rule. */
+    /** Whether two rules can be merged. Jumps cannot, because they return to the next rule. */
     private boolean isAlike(Rule other) {
         return (action instanceof Action.Accept || action instanceof Action.Drop || action instanceof Action.Return)
                 && action.equals(other.action)

@@ -46,7 +46,7 @@ record Ruleset(boolean ipv6, List<Hook> hooks, Map<String, List<Rule>> chains, L
         }
     }
 
-    /** The prefix of the text that stands for a chain's policy. */
+    /** The prefix of the text that represents a chain's policy. */
     static final String POLICY = "the policy of ";
 
     Ruleset {

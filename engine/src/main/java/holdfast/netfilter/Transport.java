@@ -3,7 +3,7 @@ package holdfast.netfilter;
 import java.util.List;
 import java.util.Set;
 
-/** The protocol of a connection, with the names and the number that lists of rules know it by. */
+/** A transport protocol, with the name and number that rules use for it. */
 public enum Transport {
     TCP("tcp", "6"),
     UDP("udp", "17");
@@ -23,7 +23,7 @@ public enum Transport {
         this.number = number;
     }
 
-    /** As {@code iptables-save}, {@code nft} and {@code ss} have it. */
+    /** Returns the name that {@code iptables-save}, {@code nft} and {@code ss} use. */
     public String word() {
         return word;
     }

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Sends one packet from all source addresses at once through the rules. Where a rule is not understood, every possible outcome is
- * followed, and an address is in doubt only if the outcomes differ for it.
+ * Sends one packet from all source addresses at once through the rules. For an unrecognized rule, every possible
+ * outcome is followed, and an address is uncertain only if its outcomes differ.
  */
 final class Walk {
 
@@ -193,7 +193,11 @@ final class Walk {
         return done;
     }
 
-    /** @param onward receives the packets that continue with the next rule */
+    /**
+     * Applies an action.
+     *
+     * @param onward receives the packets that continue with the next rule
+     */
     private void apply(List<Rule.Text> rule, Action action, Packet packet, AddressSet who, Frame frame, Crowd onward) {
         Action known = frame.depth() > DEPTH || frame.rules().isUnknown(action) ? new Action.Unknown() : action;
         switch (known) {
@@ -237,7 +241,7 @@ final class Walk {
         }
     }
 
-    /** Of a range of addresses or ports, the kernel picks one: the goal's if it is in the range, or another. */
+    /** The kernel picks one address or port of a range: the goal's if it is in the range, or another. */
     private List<Packet> translated(List<Rule.Text> rule, Action.Translate nat, Packet packet, AddressSet who) {
         decided(rule, who, Deed.TRANSLATED);
         InetAddress wanted = goal.endpoint().address();

@@ -1,4 +1,4 @@
-/** What the kernel's packet filter does with a connection, reckoned from its own list of rules; pure. */
+/** Computes how the kernel's packet filter handles a connection, from its listed rules. Pure. */
 @NullMarked
 package holdfast.netfilter;
 

@@ -39,19 +39,19 @@ section("ways6", join("", grep { / pref / } split /^/, $routes), $unrouted);
 my $left = 800_000;
 sub bounded {
     my ($name, $text, $status) = @_;
-    return section($name, "there are more rules than can be looked at", 1) if length $text > $left;
+    return section($name, "too many firewall rules to analyze", 1) if length $text > $left;
     $left -= length $text;
     section($name, $text, $status);
 }
 
-# Where guests are plugged in. With Proxmox VE's firewall a guest has a bridge of its own, from which a cable leads on (pve-common,
-# PVE/Network.pm, compute_fwbr_names). Cables that people make are found by their ends.
+# How guests are connected. With the Proxmox VE firewall each guest has its own bridge, linked to the main one by a veth
+# pair (pve-common, PVE/Network.pm, compute_fwbr_names). Manually created pairs are found by their ends.
 sub links {
     opendir(my $all, "/sys/class/net") or return ("/sys/class/net: $!", 1);
     my @links = sort grep { !/^\./ } readdir $all;
     return "" unless grep { /^(?:tap|veth)\d+i\d+\z/ } @links;
     my (%bridges, %ends, $said);
-    # In a VRF the node's services answer only where the kernel is told so.
+    # In a VRF, the node's services respond only if tcp_l3mdev_accept is set.
     my $vrfs = (slurp("/proc/sys/net/ipv4/tcp_l3mdev_accept") // "") !~ /^1/;
     my $above = sub { (readlink("/sys/class/net/$_[0]/master") // "") =~ m{([^/]+)\z} ? $1 : "-" };
     my $number = sub { (slurp("/sys/class/net/$_[0]") // "") =~ /^(\d+)/ ? $1 : 0 };
@@ -74,7 +74,7 @@ sub links {
         my ($link, $other) = @{$ends{$_}};
         $said .= "peer $link $ends{$other}[0]\n" if $ends{$other} && $ends{$other}[1] == $_;
     }
-    # An SDN network on Open vSwitch is a bridge of the kernel, with a port that is one of the switch, too.
+    # An SDN network on Open vSwitch is a Linux bridge with a port that also belongs to the switch.
     if (-d "/sys/class/net/ovs-system") { $said .= "ovs $_\n" for (output("ip", "-o", "link", "show", "type", "openvswitch"))[0] =~ /^\d+: ([^:\@\s]+)/mg }
     for (split /\n/, slurp("/proc/net/vlan/config") // "") { $said .= "vlan $1 $2 $3\n" if /^(\S+)\s*\|\s*(\d+)\s*\|\s*(\S+)/ }
     return $said;
@@ -223,7 +223,7 @@ if ($uses{tproxy}) {
 # The sets that these rules name, and the sets that those consist of. Of a very large set, only its size is printed.
 if (%named && installed("ipset")) {
     my (%kind, %members, %share);
-    open(my $all, "-|", "ipset", "save") or give_up("no process: $!");
+    open(my $all, "-|", "ipset", "save") or give_up("cannot fork: $!");
     while (<$all>) {
         my ($verb, $name, $member) = split ' ';
         if ($verb eq "create") { $kind{$name} = $_; next }

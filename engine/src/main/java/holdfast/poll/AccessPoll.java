@@ -32,8 +32,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Asks every node at once what {@code /etc/pve} says about access: one connection and one script each. The folder is
- * replicated, so one member that answers speaks for its cluster; all that are selected are asked and compared.
+ * Reads the access configuration in {@code /etc/pve} from all nodes in parallel, with one connection and one script
+ * each. The directory is replicated, so one responding member is enough for its cluster; all selected members are
+ * queried and compared.
  */
 public final class AccessPoll {
 
@@ -41,14 +42,20 @@ public final class AccessPoll {
     private final List<ProbeCommand> commands;
 
     /**
-     * @param forks how many nodes are asked at the same time, at least 1
-     * @param progress told each node's phases
+     * Creates a poll.
+     *
+     * @param forks how many nodes are queried in parallel, at least 1
+     * @param progress receives each node's phases
      */
     public AccessPoll(Sessions sessions, int forks, Progress progress) {
         this(sessions, forks, progress, List.of());
     }
 
-    /** @param more what is read besides, for whoever reads {@link OfCluster#sources} */
+    /**
+     * Creates a poll with additional probes.
+     *
+     * @param more probes whose output callers read from {@link OfCluster#sources}
+     */
     public AccessPoll(Sessions sessions, int forks, Progress progress, List<Probe<?>> more) {
         this.reader = new NodeReader(sessions, forks, progress);
         this.commands = Stream.concat(
@@ -60,10 +67,10 @@ public final class AccessPoll {
     }
 
     /**
-     * What came back.
+     * The result of a poll.
      *
-     * @param clusters in the order of their first members; a node that is in no cluster is one of its own
-     * @param unplaced the nodes that did not answer and are in no cluster that did, by their inventory names, and why
+     * @param clusters in the order of their first members; a standalone node is its own cluster
+     * @param unplaced the unreachable nodes that belong to no responding cluster, by inventory name, with the error
      */
     public record Result(List<OfCluster> clusters, Map<String, String> unplaced) {
         public Result {
@@ -73,15 +80,17 @@ public final class AccessPoll {
     }
 
     /**
-     * @param name as corosync has it; a standalone node's own
-     * @param id the SHA-256 of its CA certificate; empty when no member could read that
-     * @param standalone whether it is a node that is in no cluster
-     * @param members the selected members by their inventory names, in that order
-     * @param silent those of them that did not answer, and why
-     * @param access what its members say, or why none of them could
-     * @param policy what is right for it: its first member's
-     * @param sources what came back of each member, or why nothing did
-     * @param assignments where its members are
+     * The data of one cluster.
+     *
+     * @param name its corosync name, or a standalone node's name
+     * @param id the SHA-256 of its CA certificate; empty if no member could read it
+     * @param standalone whether it is a standalone node
+     * @param members the inventory names of the selected members, in inventory order
+     * @param silent the members that did not respond, with the error
+     * @param access the access configuration, or why no member could report it
+     * @param policy the policy of its first member
+     * @param sources each member's probe output, or why there is none
+     * @param assignments the members' assignments
      */
     public record OfCluster(
             String name,
@@ -101,8 +110,8 @@ public final class AccessPoll {
         }
 
         /**
-         * The members whose {@code user.cfg} is not the one that is judged: what the API allows there is another
-         * matter, so nothing is said for sure while there is one.
+         * Returns the members whose {@code user.cfg} differs from the evaluated one. The API may decide differently
+         * there, so no result is definite while any exist.
          */
         public List<String> divergentMembers() {
             return access instanceof Reading.Known<ClusterAccess>(var known)
@@ -114,14 +123,14 @@ public final class AccessPoll {
         }
 
         /**
-         * The access logs of all members of a cluster as one; unknown when one of them could not be read, or was not asked: a
-         * client calls whichever member it knows.
+         * Returns the merged access logs of all members; unknown if any was unreadable or not queried, because a client
+         * can call any member.
          */
         public Reading<AccessLog> log() {
             return logs(AccessLog.PROBE).then(logs -> Reading.known(AccessLog.together(logs)));
         }
 
-        /** What all members' logs say; unknown as soon as one is missing. */
+        /** Returns the logs of all members; unknown if any is missing. */
         public <T> Reading<List<T>> logs(Probe<T> probe) {
             List<T> logs = new ArrayList<>();
             Set<String> unasked = unasked();
@@ -135,10 +144,10 @@ public final class AccessPoll {
             }
             return unasked.isEmpty()
                     ? Reading.known(logs)
-                    : Reading.unknown("the access log of %s was not asked for", String.join(", ", unasked));
+                    : Reading.unknown("the access log of %s was not collected", String.join(", ", unasked));
         }
 
-        /** The members, by their own names, that were not asked or did not answer. */
+        /** Returns the node names of the members that were not queried or did not respond. */
         public Set<String> unasked() {
             Set<String> unasked = new TreeSet<>();
             Set<String> asked = new HashSet<>();
@@ -152,7 +161,7 @@ public final class AccessPoll {
             return unasked;
         }
 
-        /** The addresses of the members, as they know each other. */
+        /** Returns the addresses by which the members know each other. */
         public Set<String> ownAddresses() {
             Set<String> own = new HashSet<>();
             for (Reading<Source> source : sources.values()) {
@@ -168,7 +177,7 @@ public final class AccessPoll {
         }
     }
 
-    /** One node after its visit; identity matters, two entries may look alike. */
+    /** One queried node. Compared by identity, because two entries can be equal. */
     private static final class Asked {
         final Assignment assignment;
         final Reading<NodeAnswers> answers;
@@ -197,7 +206,7 @@ public final class AccessPoll {
         }
 
         private Membership fail() {
-            throw new IllegalStateException(name() + " did not tell its cluster");
+            throw new IllegalStateException(name() + " did not report its cluster");
         }
 
         boolean placed() {
@@ -214,9 +223,9 @@ public final class AccessPoll {
     }
 
     /**
-     * Asks all.
+     * Queries all nodes.
      *
-     * @throws InterruptedException when the thread is interrupted; the visits under way are given up
+     * @throws InterruptedException if the thread is interrupted; open connections are abandoned
      */
     public Result ask(List<Assignment> assignments) throws InterruptedException {
         List<Asked> asked = eachOnce(reader.readAll(assignments, assignment -> commands).stream()
@@ -252,7 +261,7 @@ public final class AccessPoll {
                 unplaced);
     }
 
-    /** A machine is one member, under however many names: what has to be asked of every member is asked of it once. */
+    /** Removes aliases, so that each machine counts as one member. */
     private static List<Asked> eachOnce(List<Asked> asked) {
         Set<String> repeated = Alias.among(asked.stream()
                         .filter(Asked::placed)
@@ -264,7 +273,11 @@ public final class AccessPoll {
         return asked.stream().filter(node -> !repeated.contains(node.name())).toList();
     }
 
-    /** @param all its members, the silent ones among the others */
+    /**
+     * Builds the result for a cluster.
+     *
+     * @param all all of its members, including unreachable ones
+     */
     private static OfCluster cluster(Clusters.Group<Asked> group, List<Asked> all) {
         Map<String, String> silent = new LinkedHashMap<>();
         Map<String, Reading<ClusterAccess.OfMember>> said = new LinkedHashMap<>();
@@ -289,7 +302,7 @@ public final class AccessPoll {
                 all.stream().map(node -> node.assignment).toList());
     }
 
-    /** The members that have not answered, with the addresses that the others know them by. */
+    /** Returns the members that did not respond, with the addresses that the others know them by. */
     private static Map<String, Collection<String>> missing(Clusters.Group<Asked> group) {
         Map<String, Collection<String>> missing = new LinkedHashMap<>();
         for (Asked node : group.members()) {

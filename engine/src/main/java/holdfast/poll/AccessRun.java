@@ -25,22 +25,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the clusters said about access when they were asked, and what follows from it.
+ * The access data collected from the clusters, and the queries on it.
  *
- * @param askedAt the controller's time; expiries are judged by it
- * @param millis how long it took
- * @param polled what came back
+ * @param askedAt the controller's time, used to evaluate expiry dates
+ * @param millis the duration
+ * @param polled the collected data
  */
 public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) {
 
-    /** What a policy takes for a cluster's name. */
+    /** The cluster names that a policy accepts. */
     private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9:._-]{0,94}");
 
-    /** Whether somebody may do something. */
+    /** Whether a user or token has a privilege. */
     public enum Decision {
         ALLOWED("ALLOWED"),
         DENIED("DENIED"),
-        CANNOT_TELL("CANNOT TELL");
+        CANNOT_TELL("UNKNOWN");
 
         private final String label;
 
@@ -48,25 +48,27 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
             this.label = label;
         }
 
-        /** As a person reads it. */
+        /** Returns the text to display. */
         public String label() {
             return label;
         }
     }
 
     /**
+     * A permission query.
+     *
      * @param subject a user or token
      * @param privilege such as {@code VM.PowerMgmt}
-     * @param path normalised
+     * @param path a normalized path
      */
     public record Question(Principal subject, String privilege, String path) {}
 
     /**
-     * A cluster's answer.
+     * The result for one cluster.
      *
      * @param because one sentence
-     * @param reasons what it follows from
-     * @param notes what is worth knowing besides
+     * @param reasons the supporting facts
+     * @param notes additional information
      */
     public record Answered(
             AccessPoll.OfCluster cluster, Decision decision, String because, List<String> reasons, List<String> notes) {
@@ -77,12 +79,13 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
     }
 
     /**
-     * Which rows of a matrix are wanted.
+     * Selects the rows of a matrix.
      *
-     * @param subjects ids or globs of users and tokens, or {@code @group} for its members and their tokens; empty for all
-     * @param paths normalised; empty for the paths of the entries themselves
-     * @param privilege only roles that give it
-     * @param effective at every guest and storage
+     * @param subjects IDs or globs of users and tokens, or {@code @group} for its members and their tokens; empty for
+     *     all
+     * @param paths normalized paths; empty for the paths of the ACL entries
+     * @param privilege only roles that grant it
+     * @param effective whether to show effective permissions on every guest and storage
      */
     public record Wanted(List<String> subjects, List<String> paths, Optional<String> privilege, boolean effective) {
         public Wanted {
@@ -91,7 +94,7 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
         }
     }
 
-    /** A cluster's rows; none where it could not be judged. */
+    /** A cluster's rows; empty if it could not be evaluated. */
     public record Matrix(AccessPoll.OfCluster cluster, AccessMatrix matrix, List<String> notes) {
         public Matrix {
             notes = List.copyOf(notes);
@@ -99,9 +102,9 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
     }
 
     /**
-     * A cluster against its list.
+     * A cluster compared with its access list.
      *
-     * @param list what the policy has for it; empty where it has none, or the cluster could not be judged
+     * @param list the policy's list for it; empty if there is none or the cluster could not be evaluated
      */
     public record Compared(
             AccessPoll.OfCluster cluster,
@@ -113,7 +116,7 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
             notes = List.copyOf(notes);
         }
 
-        /** Whether the cluster could be judged, and the policy has no list for it. */
+        /** Whether the cluster was evaluated and the policy has no list for it. */
         public boolean unlisted() {
             return list.isEmpty() && cluster.access() instanceof Reading.Known<ClusterAccess>;
         }
@@ -122,7 +125,7 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
     /** A cluster's present state as a list, or why there is none. */
     public record Exported(AccessPoll.OfCluster cluster, Reading<AccessList> list) {}
 
-    /** Whether every cluster could be judged, and every node that was asked belongs to one of them. */
+    /** Whether every cluster was evaluated and every queried node belongs to one of them. */
     public boolean complete() {
         return polled.unplaced().isEmpty()
                 && polled.clusters().stream()
@@ -130,7 +133,7 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
                                 && cluster.divergentMembers().isEmpty());
     }
 
-    /** Every cluster's answer to one question. */
+    /** Evaluates a query on every cluster. */
     public List<Answered> can(Question question) {
         return polled.clusters().stream().map(cluster -> can(cluster, question)).toList();
     }
@@ -158,14 +161,14 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
                         : new Answered(
                                 cluster,
                                 Decision.CANNOT_TELL,
-                                "it depends on the member that is asked; by most of them: " + answer.because(),
+                                "the result differs between members; on most members: " + answer.because(),
                                 answer.reasons(),
                                 notes);
             }
         };
     }
 
-    /** The answer for all: what cannot be told outranks a denial, and that a yes. */
+    /** Returns the overall result: unknown overrides denied, which overrides allowed. */
     public Decision decision(List<Answered> answers) {
         if (!polled.unplaced().isEmpty()
                 || answers.isEmpty()
@@ -193,16 +196,16 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
         List<String> paths = wanted.effective() ? AccessMatrix.objects(files) : wanted.paths();
         if (wanted.effective()) {
             if (files.guests() instanceof Reading.Unknown<List<Guest>>(var why)) {
-                notes.add("its guests are not known: " + why);
+                notes.add("the guest list could not be read: " + why);
             }
             if (files.storages() instanceof Reading.Unknown<SortedSet<String>>(var why)) {
-                notes.add("its storages are not known: " + why);
+                notes.add("the storage list could not be read: " + why);
             }
         }
         wanted.paths().forEach(path -> absent(files, path).ifPresent(notes::add));
         wanted.subjects().stream()
                 .filter(subject -> !isThere(subject, files.config()))
-                .forEach(subject -> notes.add("there is no " + subject));
+                .forEach(subject -> notes.add("no such user, group or token: " + subject));
         AccessMatrix matrix = wanted.effective() && paths.isEmpty()
                 ? new AccessMatrix(List.of(), false)
                 : AccessMatrix.of(
@@ -210,13 +213,13 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
                         new AccessMatrix.Query(subjects(wanted.subjects(), files.config()), paths, wanted.privilege()),
                         askedAt.getEpochSecond());
         if (matrix.cut()) {
-            notes.add("there are more than these %d rows: narrow them with --subject, --path or --privilege"
+            notes.add("output is limited to %d rows: filter with --subject, --path or --privilege"
                     .formatted(matrix.rows().size()));
         }
         return new Matrix(cluster, matrix, notes);
     }
 
-    /** What holds a glob is there or not: nobody has to be. */
+    /** Whether a subject exists. A glob need not match anything. */
     private static boolean isThere(String subject, UserConfig config) {
         return subject.startsWith("@")
                 ? config.groups().containsKey(subject.substring(1))
@@ -238,7 +241,7 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
                 || globs.stream().anyMatch(glob -> Glob.matches(glob, subject.id()));
     }
 
-    /** Every cluster against the list that its policy has for it. */
+    /** Compares every cluster with its list in the policy. */
     public List<Compared> diff() {
         return polled.clusters().stream()
                 .map(cluster -> switch (cluster.access()) {
@@ -259,8 +262,8 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
     }
 
     /**
-     * Every cluster's state as a list; what the policy's present list says beyond it is kept. A cluster whose members disagree has none: nobody knows which of the states is
-     * meant.
+     * Exports every cluster's state as a list, preserving the additional settings of the policy's current list. A
+     * cluster whose members disagree is not exported.
      */
     public List<Exported> export() {
         return polled.clusters().stream()
@@ -270,7 +273,8 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
                                 .then(known -> cluster.divergentMembers().isEmpty()
                                         ? label(cluster).then(label -> Reading.known(list(cluster, known, label)))
                                         : Reading.<AccessList>unknown(
-                                                "its members disagree: %s", String.join("; ", notes(cluster))))))
+                                                "the cluster members disagree: %s",
+                                                String.join("; ", notes(cluster))))))
                 .toList();
     }
 
@@ -284,7 +288,10 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
                 .orElseGet(() -> AccessExport.of(Optional.of(label), config, guests));
     }
 
-    /** The name by which a policy finds the list: the cluster's own, or its CA where others bear that name, too. */
+    /**
+     * Returns the name that a policy uses for the list: the cluster name, or its CA fingerprint if the name is not
+     * unique.
+     */
     private Reading<String> label(AccessPoll.OfCluster cluster) {
         boolean unique = polled.clusters().stream()
                         .filter(other -> other.name().equals(cluster.name()))
@@ -297,22 +304,22 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
                 .map(Reading::known)
                 .orElseGet(
                         () -> Reading.unknown(
-                                "its name does not tell it from others, and its CA could not be read: export it alone, with -l"));
+                                "the cluster name does not identify it uniquely, and its CA could not be read: export it separately with -l"));
     }
 
-    /** What is worth knowing of a cluster whatever it was asked for. */
+    /** Returns the notes about a cluster that apply to every query. */
     public static List<String> notes(AccessPoll.OfCluster cluster) {
         List<String> notes = new ArrayList<>();
-        cluster.silent().forEach((node, why) -> notes.add("%s could not tell: %s".formatted(node, why)));
+        cluster.silent().forEach((node, why) -> notes.add("%s could not be queried: %s".formatted(node, why)));
         if (cluster.access() instanceof Reading.Known<ClusterAccess>(var known)) {
             known.others()
-                    .forEach((node, files) -> notes.add("%s has another %s than %s"
+                    .forEach((node, files) -> notes.add("%s has a different %s than %s"
                             .formatted(node, String.join(", ", files), String.join(", ", known.consistentMembers()))));
             List<UserConfig.Dropped> dropped = known.files().config().dropped();
             if (!dropped.isEmpty()) {
-                notes.add("Proxmox VE leaves out %s of user.cfg: %s%s"
+                notes.add("Proxmox VE ignores %s in user.cfg: %s%s"
                         .formatted(
-                                dropped.size() == 1 ? "a part" : dropped.size() + " parts",
+                                dropped.size() == 1 ? "one entry" : dropped.size() + " entries",
                                 dropped.stream()
                                         .limit(3)
                                         .map(part -> "line %d, %s".formatted(part.line(), part.why()))
@@ -323,7 +330,7 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
         return notes;
     }
 
-    /** A path of something that is not there answers like any other: worth a word, it may be a slip of the pen. */
+    /** Adds a note for a path to an object that does not exist. It is evaluated like any other, but may be a typo. */
     private static Optional<String> absent(AccessFiles files, String path) {
         String[] parts = path.split("/");
         if (parts.length < 3) {
@@ -335,13 +342,12 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
             case "vms" ->
                 name.matches("\\d{1,9}") && files.mayHaveGuest(Integer.parseInt(name))
                         ? Optional.empty()
-                        : Optional.of("there is no guest " + name);
+                        : Optional.of("no such guest: " + name);
             case "storage" ->
                 files.storages() instanceof Reading.Known<SortedSet<String>>(var known) && !known.contains(name)
-                        ? Optional.of("there is no storage " + name)
+                        ? Optional.of("no such storage: " + name)
                         : Optional.empty();
-            case "pool" ->
-                config.pools().containsKey(name) ? Optional.empty() : Optional.of("there is no pool " + name);
+            case "pool" -> config.pools().containsKey(name) ? Optional.empty() : Optional.of("no such pool: " + name);
             default -> Optional.empty();
         };
     }

@@ -25,21 +25,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Asks Ceph whether its monitors have quorum, and whether it can go on without the members that are about to be lost. It is
- * queried on a member that stays, and only if nothing else forbids the loss already.
+ * Queries Ceph for whether its monitors have quorum and whether it can tolerate losing the selected members. Runs on a
+ * remaining member, and only if nothing else already blocks the loss.
  */
 public final class CephPoll {
 
     private final Sessions sessions;
     private final List<Assignment> nodes;
 
-    /** @param nodes those that were asked for quorum */
+    /**
+     * Creates a poll.
+     *
+     * @param nodes the nodes that were queried for quorum
+     */
     public CephPoll(Sessions sessions, List<Assignment> nodes) {
         this.sessions = sessions;
         this.nodes = List.copyOf(nodes);
     }
 
-    /** The same answers with Ceph's word in them. */
+    /** Returns the run with Ceph's results added. */
     public QuorumRun ask(QuorumRun run) {
         long start = System.nanoTime();
         List<QuorumRun.Answered> answers = new ArrayList<>();
@@ -54,13 +58,12 @@ public final class CephPoll {
                 .flatMap(id -> load(answered, id).stream())
                 .toList();
         if (loads.isEmpty()) {
-            // Where no member tells what it carries, there may be a Ceph all the same.
+            // The cluster may run Ceph even if no member reported its load.
             return answered.lost().isEmpty() || answered.cluster().loads().isEmpty()
                     ? answered
-                    : answered.with(
-                            CephLoss.unknown("the members", "none of them reported whether it runs Ceph's daemons"));
+                    : answered.with(CephLoss.unknown("the members", "no member reported whether it runs Ceph daemons"));
         }
-        // Of a member that did not tell, Ceph's own list does.
+        // For a member that did not report its daemons, Ceph's own list is used.
         boolean losesDaemons = answered.lost().stream()
                 .anyMatch(id -> load(answered, id)
                         .map(known -> !known.cephDaemons().isEmpty())
@@ -74,7 +77,7 @@ public final class CephPoll {
         return asked(answered)
                 .map(member -> ask(member, answered, losesDaemons))
                 .orElseGet(() -> answered.with(
-                        CephLoss.unknown("a member that runs Ceph", "no member that has it could be asked")));
+                        CephLoss.unknown("a member that runs Ceph", "no member that runs Ceph could be queried")));
     }
 
     private static Optional<MemberLoad> load(QuorumRun.Answered answered, int id) {
@@ -83,7 +86,10 @@ public final class CephPoll {
                 : Optional.empty();
     }
 
-    /** One that stays and runs daemons, else one that stays and has the configuration, else one that goes. */
+    /**
+     * Chooses the member to query: a remaining one that runs daemons, then a remaining one with the configuration, then
+     * one that is to be lost.
+     */
     private Optional<Assignment> asked(QuorumRun.Answered answered) {
         List<Integer> order = new ArrayList<>();
         for (boolean lost : new boolean[] {false, true}) {
@@ -129,7 +135,7 @@ public final class CephPoll {
             loss = Optional.of(CephLoss.unknown(node, why));
         }
         List<Reading<MemberLoad>> loads = answered.cluster().state().names().keySet().stream()
-                .map(id -> answered.cluster().loads().getOrDefault(id, Reading.unknown("it was not asked")))
+                .map(id -> answered.cluster().loads().getOrDefault(id, Reading.unknown("the member was not queried")))
                 .toList();
         return loss.map(answered::with).orElse(answered).with(new CephCondition(node, status, loads));
     }
@@ -165,7 +171,7 @@ public final class CephPoll {
         return CephLoss.of(node, lost, down, running, words(session, lost.and(down.ofTypesIn(lost))), status);
     }
 
-    /** All kinds of daemons at once, each with all members' together. */
+    /** Queries all daemon types at once, each for all members together. */
     private static Map<CephDaemons.Type, Reading<CephDaemons.Word>> words(RootSession session, CephDaemons lost)
             throws NodeException {
         Map<CephDaemons.Type, Reading<CephDaemons.Word>> words = new EnumMap<>(CephDaemons.Type.class);

@@ -10,26 +10,32 @@ import holdfast.run.Progress;
 import holdfast.session.Sessions;
 import java.util.List;
 
-/** Asks nodes side by side which logins failed there. */
+/** Reads the failed logins of nodes in parallel. */
 public final class FailedLoginsPoll {
 
-    /** @param node in the inventory */
+    /**
+     * The result for one node.
+     *
+     * @param node its inventory name
+     */
     public record OfNode(String node, Reading<FailedLogins> logins) {}
 
     private final NodeReader reader;
 
     /**
-     * @param forks how many nodes are asked at the same time, at least 1
-     * @param progress told each node's phases
+     * Creates a poll.
+     *
+     * @param forks how many nodes are queried in parallel, at least 1
+     * @param progress receives each node's phases
      */
     public FailedLoginsPoll(Sessions sessions, int forks, Progress progress) {
         this.reader = new NodeReader(sessions, forks, progress);
     }
 
     /**
-     * An answer for each node, in their order.
+     * Returns a result for each node, in order.
      *
-     * @param hours how far back
+     * @param hours how far back to search
      */
     public List<OfNode> ask(List<Assignment> nodes, int hours) throws InterruptedException {
         Probe<FailedLogins> probe = FailedLogins.probe(hours);

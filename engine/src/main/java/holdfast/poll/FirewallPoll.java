@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Asks nodes side by side whether an address can open a connection to them. */
+/** Determines, for several nodes in parallel, whether an address can connect to them. */
 public final class FirewallPoll {
 
     /**
-     * @param caller who wants to get in
-     * @param port where
+     * A connection to evaluate.
+     *
+     * @param caller the source address
+     * @param port the destination port
      */
     public record Question(InetAddress caller, Transport transport, int port) {
         boolean isIpv6() {
@@ -32,11 +34,11 @@ public final class FirewallPoll {
         }
     }
 
-    /** What comes of it. */
+    /** Whether the connection is possible. */
     public enum Decision {
         YES("yes"),
         NO("no"),
-        CANNOT_TELL("cannot tell");
+        CANNOT_TELL("unknown");
 
         private final String label;
 
@@ -50,23 +52,27 @@ public final class FirewallPoll {
     }
 
     /**
-     * @param node in the inventory
-     * @param because in a sentence
-     * @param rule the rule of the kernel that decides, as its own tool lists it
+     * The result for one node.
+     *
+     * @param node its inventory name
+     * @param because one sentence
+     * @param rule the deciding kernel rule, as its tool lists it
      */
     public record Answered(String node, Decision decision, String because, Optional<String> rule) {}
 
     private final NodeReader reader;
 
     /**
-     * @param forks how many nodes are asked at the same time, at least 1
-     * @param progress told each node's phases
+     * Creates a poll.
+     *
+     * @param forks how many nodes are queried in parallel, at least 1
+     * @param progress receives each node's phases
      */
     public FirewallPoll(Sessions sessions, int forks, Progress progress) {
         this.reader = new NodeReader(sessions, forks, progress);
     }
 
-    /** An answer for each node, in their order. */
+    /** Returns a result for each node, in order. */
     public List<Answered> ask(List<Assignment> nodes, Question question) throws InterruptedException {
         List<Reading<PacketFilter>> filters = read(nodes, KernelRules.PROBE);
         List<Answered> answers = new ArrayList<>();
@@ -143,7 +149,7 @@ public final class FirewallPoll {
                                 "%s is translated, and the connection does not reach a service".formatted(port),
                                 forwarded.rule(caller))
                         : new Answered(
-                                node, Decision.NO, "nothing waits on %s there".formatted(port), Optional.empty()));
+                                node, Decision.NO, "nothing is listening on %s".formatted(port), Optional.empty()));
     }
 
     /** Empty if the port has nothing to do with this socket. */
@@ -159,26 +165,27 @@ public final class FirewallPoll {
             return Optional.of(new Answered(
                     node,
                     Decision.YES,
-                    address + " reaches " + service,
-                    Optional.of(rule.orElse("no rule at all: nothing stands in the way"))));
+                    address + " can reach " + service,
+                    Optional.of(rule.orElse("no rule blocks the connection"))));
         }
         if (answer.doubt().contains(caller)) {
             return Optional.of(new Answered(
                     node,
                     Decision.CANNOT_TELL,
-                    "whether %s reaches %s depends on a rule that is not understood".formatted(address, service),
+                    "whether %s can reach %s depends on an unrecognized rule".formatted(address, service),
                     answer.cause(caller)));
         }
         boolean arrives = direct ? !socket.isLocal() : answer.isDroppedAfterTranslation(caller);
         return Optional.of(new Answered(
                         node,
                         Decision.NO,
-                        address + " does not reach " + service,
-                        Optional.of(answer.rule(caller).orElse("its routes: answers to it would not leave this node"))))
+                        address + " cannot reach " + service,
+                        Optional.of(answer.rule(caller)
+                                .orElse("routing: replies to this address would not leave the node"))))
                 .filter(no -> arrives);
     }
 
-    /** The answer for all of them: a no wherever there is one. */
+    /** Returns the overall result: no if any node blocks the connection. */
     public static Decision together(List<Answered> answers) {
         return answers.stream().anyMatch(answer -> answer.decision() == Decision.NO)
                 ? Decision.NO

@@ -38,16 +38,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks every node at once what it says of its cluster: one connection and one script each. It may be asked again and
- * again; a node that refused the login is then left alone for longer and longer, since servers shut out whoever fails
- * too often (fail2ban, pam_faillock), and where a password is used it is not tried again.
+ * Queries all nodes in parallel for their cluster state, with one connection and one script each. Can be called
+ * repeatedly. A node that rejected the login is retried with increasing delays, because servers block repeated failures
+ * (fail2ban, pam_faillock); a rejected password is never retried.
  */
 public final class QuorumPoll {
 
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(20);
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
-    /** Nobody is given up before that; who is there shows its host key within a second. */
+    /** The minimum wait before a node is abandoned; a reachable node presents its host key within a second. */
     private static final Duration SHORTEST_WAIT = Duration.ofSeconds(3);
 
     private final Sessions sessions;
@@ -56,20 +56,24 @@ public final class QuorumPoll {
     private final List<ProbeCommand> commands;
     private final Progress progress;
 
-    /** The nodes that refused the login when they were asked the last time, by name. */
+    /** The nodes that rejected the login in the last query, by name. */
     private final Map<String, Refusal> refusals = new HashMap<>();
 
     /**
-     * @param answer what came of it
-     * @param pause how long it is left alone
-     * @param until when it is asked again; never where it was a password that it refused
+     * A rejected login.
+     *
+     * @param answer the result of the query
+     * @param pause the current retry delay
+     * @param until when to retry; never if a password was rejected
      */
     private record Refusal(Asked answer, Duration pause, Instant until) {}
 
     /**
-     * @param forks how many nodes are asked at the same time, at least 1
-     * @param passwordLogin whether passwords are tried to log in
-     * @param progress told each node's phases
+     * Creates a poll.
+     *
+     * @param forks how many nodes are queried in parallel, at least 1
+     * @param passwordLogin whether password authentication is used
+     * @param progress receives each node's phases
      */
     public QuorumPoll(Sessions sessions, int forks, boolean passwordLogin, Progress progress) {
         this.sessions = sessions;
@@ -83,11 +87,11 @@ public final class QuorumPoll {
     }
 
     /**
-     * What came back.
+     * The result of a poll.
      *
      * @param clusters in the order of their first members
-     * @param standalone the nodes that are in no cluster, by their inventory names
-     * @param unplaced the nodes that did not answer, and that no cluster knows
+     * @param standalone the inventory names of standalone nodes
+     * @param unplaced the unreachable nodes that belong to no known cluster
      */
     public record Result(List<Polled> clusters, List<String> standalone, List<Unplaced> unplaced) {
         public Result {
@@ -98,11 +102,13 @@ public final class QuorumPoll {
     }
 
     /**
-     * @param name as corosync has it
-     * @param id the SHA-256 of its CA certificate; empty when no member could read that
-     * @param policy what is right for it: its first member's
-     * @param state what its members say
-     * @param loads what those that were asked carry, by their ids
+     * The data of one cluster.
+     *
+     * @param name its corosync name
+     * @param id the SHA-256 of its CA certificate; empty if no member could read it
+     * @param policy the policy of its first member
+     * @param state what its members report
+     * @param loads the load of each queried member, by ID
      */
     public record Polled(
             String name,
@@ -116,8 +122,10 @@ public final class QuorumPoll {
     }
 
     /**
-     * @param node in the inventory
-     * @param why it did not answer
+     * An unreachable node with no known cluster.
+     *
+     * @param node its inventory name
+     * @param why the error
      */
     public record Unplaced(String node, String why) {}
 
@@ -147,7 +155,7 @@ public final class QuorumPoll {
             return new MemberView(name(), state);
         }
 
-        /** The same for one that does not answer, as the others call it. */
+        /** Returns the view of an unreachable node, under the name that the other members use. */
         MemberView view(String member) {
             return new MemberView(name(), Optional.of(member), state, silence, List.of());
         }
@@ -160,7 +168,7 @@ public final class QuorumPoll {
             return state instanceof Reading.Known<MemberState>(var known) && !known.clustered();
         }
 
-        /** Its own file's word; what its corosync runs with, where there is no file. */
+        /** Returns the membership from the node's file, or from its running corosync if there is no file. */
         Membership membership() {
             if (state instanceof Reading.Known<MemberState>(var known)) {
                 Membership own = known.membership();
@@ -170,7 +178,7 @@ public final class QuorumPoll {
                                 own.nodeName(), own.corosyncText(), Optional.of(settings.conf()), own.members())
                         : own;
             }
-            throw new IllegalStateException(name() + " did not answer");
+            throw new IllegalStateException(name() + " did not respond");
         }
 
         Optional<String> authority() {
@@ -182,11 +190,11 @@ public final class QuorumPoll {
     }
 
     /**
-     * Who belongs together, as far as those tell who answered.
+     * The grouping of nodes into clusters, according to the responding nodes.
      *
      * @param groups the clusters
-     * @param answered each one's members that answered, in the same order
-     * @param silent the nodes that did not answer
+     * @param answered each cluster's responding members, in the same order
+     * @param silent the unreachable nodes
      */
     private record Placing(List<Clusters.Group<Asked>> groups, List<ClusterState> answered, SilentMembers silent) {
 
@@ -212,9 +220,10 @@ public final class QuorumPoll {
     }
 
     /**
-     * Asks all. Whoever does not even show its host key is not waited for once enough other members have spoken.
+     * Queries all nodes. Stops waiting for a node that has not presented its host key once enough other members have
+     * responded.
      *
-     * @throws InterruptedException when the thread is interrupted; the visits under way are given up
+     * @throws InterruptedException if the thread is interrupted; open connections are abandoned
      */
     public Result ask(List<Assignment> assignments) throws InterruptedException {
         List<Asked> all = answers(assignments);
@@ -242,14 +251,14 @@ public final class QuorumPoll {
                         node.name(),
                         seat == null
                                 ? why
-                                : "%s; another that is silent could be %s, too".formatted(why, seat.member())));
+                                : "%s; another unreachable host could also be %s".formatted(why, seat.member())));
             }
         }
         List<Polled> clusters = new ArrayList<>();
         for (int i = 0; i < placing.groups().size(); i++) {
             Clusters.Group<Asked> group = placing.groups().get(i);
             int index = i;
-            // In the inventory's order, the silent ones among the others.
+            // In inventory order, including unreachable members.
             List<MemberView> views = asked.stream()
                     .filter(node -> group.members().contains(node) || silent.isIn(index, node.name()))
                     .map(node -> Optional.ofNullable(silent.placed().get(node.name()))
@@ -316,7 +325,7 @@ public final class QuorumPoll {
                 .map(NodeResult.Trouble::phase)
                 .filter(phase -> phase == Phase.AUTHENTICATE || phase == Phase.BECOME);
         if (refusedIn.isPresent()) {
-            // A node that is just booting refuses keys, too; it is asked again. A wrong password locks an account.
+            // A booting node also rejects keys, so retry those. A wrong password can lock the account.
             boolean password = !reading.loginHung()
                     && (refusedIn.get() == Phase.AUTHENTICATE
                             ? passwordLogin
@@ -329,8 +338,8 @@ public final class QuorumPoll {
     }
 
     /**
-     * Gives up on members that are still being connected to, once enough of the others have spoken. They get twice as long
-     * as one of those needed, so that a busy machine takes nobody for silent.
+     * Abandons pending connections once enough other members have responded. They get twice the typical response time,
+     * so that a busy controller does not report nodes as unreachable.
      */
     private static void hurry(List<Assignment> due, Collection<NodeReader.NodeReading> done, Stragglers stragglers) {
         try {
@@ -351,11 +360,11 @@ public final class QuorumPoll {
                 Thread.sleep(200);
             }
         } catch (InterruptedException e) {
-            // Everybody has answered.
+            // All nodes have responded.
         }
     }
 
-    /** The nodes that have not answered, and that belong to a cluster of which enough members have. */
+    /** Returns the pending nodes of clusters in which enough members have responded. */
     private static List<String> dispensable(List<Assignment> due, List<NodeReader.NodeReading> spoken) {
         Map<String, Asked> answers = new HashMap<>();
         spoken.forEach(reading -> answers.put(reading.assignment().target().name(), Asked.of(reading)));
@@ -364,8 +373,8 @@ public final class QuorumPoll {
                         assignment.target().name(),
                         new Asked(
                                 assignment,
-                                Reading.unknown("not yet"),
-                                Reading.unknown("not yet"),
+                                Reading.unknown("no response yet"),
+                                Reading.unknown("no response yet"),
                                 Optional.empty(),
                                 Silence.UNREACHED)))
                 .toList());
@@ -376,7 +385,7 @@ public final class QuorumPoll {
                 .toList();
     }
 
-    /** The members that have not answered, with the addresses that the others know them by. */
+    /** Returns the members that did not respond, with the addresses that the others know them by. */
     private static Map<String, Collection<String>> missing(ClusterState cluster) {
         Map<String, Collection<String>> missing = new LinkedHashMap<>();
         cluster.names().forEach((id, member) -> {

@@ -23,16 +23,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What all clusters answered to one question.
+ * The results of one quorum query for all clusters.
  *
  * @param askedAt the controller's time
- * @param millis how long it took
- * @param request what was asked
- * @param clusters those that the question is about, in the order of their first members
- * @param standalone the nodes that are in no cluster
- * @param unplaced the nodes that did not answer, and that no cluster knows
- * @param complete whether every node answered that is not known to be a member of a cluster
- * @param unknown why there is no answer beside what the clusters say: names that nobody knows, or that mean two members
+ * @param millis the duration
+ * @param request the query
+ * @param clusters the clusters concerned, in the order of their first members
+ * @param standalone the standalone nodes
+ * @param unplaced the unreachable nodes that belong to no known cluster
+ * @param complete whether every node responded that is not a known cluster member
+ * @param unknown errors that concern no single cluster: unknown or ambiguous member names
  */
 public record QuorumRun(
         Instant askedAt,
@@ -45,11 +45,12 @@ public record QuorumRun(
         List<String> unknown) {
 
     /**
-     * @param without the members that are about to be lost, by their own names or the inventory's; empty for the plain
-     *     question
-     * @param allPresent whether every configured vote has to be there
-     * @param plan whether an order for all members is wanted
-     * @param guests whether the guests of those that are lost have to have a place elsewhere
+     * A quorum request.
+     *
+     * @param without the node or inventory names of the members that are about to be lost; empty for a status query
+     * @param allPresent whether every configured vote must be present
+     * @param plan whether to compute a maintenance order for all members
+     * @param guests whether the guests of the lost members must fit elsewhere
      */
     public record Request(List<String> without, boolean allPresent, boolean plan, boolean guests) {
         public Request {
@@ -58,13 +59,12 @@ public record QuorumRun(
     }
 
     /**
-     * One cluster's answer.
+     * The result for one cluster.
      *
-     * @param lost ids of the members that are about to be lost
-     * @param order the order for all members; empty where it was not asked for
-     * @param headroom whether the guests of those that are lost have a place elsewhere; empty for the plain question
-     * @param ceph whether Ceph can go on without them; empty where they run none of its daemons, or the loss is a
-     *     NO-GO already
+     * @param lost the IDs of the members that are about to be lost
+     * @param order the maintenance order; empty if not requested
+     * @param headroom whether their guests fit elsewhere; empty for a status query
+     * @param ceph whether Ceph can tolerate the loss; empty if they run no Ceph daemons or the result is already NO-GO
      */
     public record Answered(
             QuorumPoll.Polled cluster,
@@ -77,7 +77,7 @@ public record QuorumRun(
             lost = Set.copyOf(lost);
         }
 
-        /** The same with Ceph's word. */
+        /** Returns a copy with Ceph's result. */
         Answered with(CephLoss word) {
             return new Answered(
                     cluster,
@@ -88,12 +88,12 @@ public record QuorumRun(
                     Optional.of(word));
         }
 
-        /** The same with Ceph's overall state. */
+        /** Returns a copy with Ceph's overall state. */
         Answered with(CephCondition condition) {
             return new Answered(cluster, condition.addTo(answer), lost, order, headroom, ceph);
         }
 
-        /** The answer, the order's included. */
+        /** Returns the decision, including that of the maintenance order. */
         public Decision decision() {
             if (answer.decision() != Decision.GO || order.isEmpty()) {
                 return answer.decision();
@@ -112,7 +112,7 @@ public record QuorumRun(
         unknown = List.copyOf(unknown);
     }
 
-    /** The answer for all: what cannot be told outranks a NO-GO, and that a GO. */
+    /** Returns the overall decision: unknown overrides NO-GO, which overrides GO. */
     public Decision decision() {
         if (!unknown.isEmpty()
                 || !unplaced.isEmpty()
@@ -122,7 +122,7 @@ public record QuorumRun(
         return clusters.stream().anyMatch(one -> one.decision() == Decision.NO_GO) ? Decision.NO_GO : Decision.GO;
     }
 
-    /** The exit code: 0 GO, 1 NO-GO, 3 cannot tell. */
+    /** Returns the exit code: 0 GO, 1 NO-GO, 3 unknown. */
     public int exitCode() {
         return switch (decision()) {
             case GO -> 0;
@@ -131,12 +131,12 @@ public record QuorumRun(
         };
     }
 
-    /** The same, when other answers took their time. */
+    /** Returns a copy with updated results and duration. */
     QuorumRun with(List<Answered> answered, long taken) {
         return new QuorumRun(askedAt, taken, request, answered, standalone, unplaced, complete, unknown);
     }
 
-    /** Answers from what the members said. */
+    /** Evaluates the request against the members' responses. */
     public static QuorumRun of(Instant askedAt, long millis, Request request, QuorumPoll.Result polled) {
         Map<QuorumPoll.Polled, Set<Integer>> lost = new LinkedHashMap<>();
         List<String> unknown = new ArrayList<>();
@@ -162,7 +162,7 @@ public record QuorumRun(
                         .ifPresent(id -> lost.computeIfAbsent(fitting.get(0), key -> new TreeSet<>())
                                 .add(id));
             } else if (fitting.isEmpty()) {
-                unknown.add("no cluster that answered has a member '%s'; they have: %s"
+                unknown.add("no responding cluster has a member named '%s'; known members: %s"
                         .formatted(
                                 name,
                                 polled.clusters().isEmpty()
@@ -174,15 +174,14 @@ public record QuorumRun(
                                                         .limit(40)
                                                         .toList())));
             } else {
-                unknown.add(
-                        "'%s' is a member of more than one cluster: %s; name it as the inventory does, or use --limit"
-                                .formatted(
-                                        name,
-                                        String.join(
-                                                ", ",
-                                                fitting.stream()
-                                                        .map(QuorumPoll.Polled::name)
-                                                        .toList())));
+                unknown.add("'%s' is a member of more than one cluster: %s; use its inventory name or --limit"
+                        .formatted(
+                                name,
+                                String.join(
+                                        ", ",
+                                        fitting.stream()
+                                                .map(QuorumPoll.Polled::name)
+                                                .toList())));
             }
         }
         List<Answered> answers = new ArrayList<>();
@@ -204,14 +203,14 @@ public record QuorumRun(
                 unknown);
     }
 
-    /** Whether corosync counts in a member that was not asked, as far as is known: a node that told nothing may be it. */
+    /** Whether corosync counts a member that was not queried; an unreachable node may be that member. */
     private static boolean lacksOne(QuorumPoll.Polled cluster) {
         return cluster.state().responding().stream()
                 .flatMap(responder -> responder.sees().stream())
                 .anyMatch(id -> cluster.state().asked(id).isEmpty());
     }
 
-    /** Whether it is a node that was removed from its cluster and still runs: there is no vote to lose with it. */
+    /** Whether the node was removed from its cluster but still runs, and so has no vote to lose. */
     private static boolean removed(String name, List<QuorumPoll.Polled> clusters) {
         return clusters.stream()
                 .flatMap(cluster -> cluster.state().former().stream())
@@ -248,7 +247,7 @@ public record QuorumRun(
                                 guests.decision(),
                                 guests.decision() == Decision.GO
                                                 && guests.guests().isEmpty()
-                                        ? List.of("no guest runs there now")
+                                        ? List.of("no guests are running on the selected members")
                                         : guests.reasons(),
                                 guests.next())
                         : guests.decision() == Decision.GO ? votes : votes.noting(guests.reasons()))
@@ -262,16 +261,17 @@ public record QuorumRun(
                 Optional.empty());
     }
 
-    /** An order by votes says nothing of copies that Ceph makes anew after each member's return. */
+    /** An order based on votes does not account for Ceph's recovery after each member returns. */
     private static List<String> beforeEach(QuorumPoll.Polled cluster) {
         return cluster.loads().values().stream()
                         .anyMatch(load -> load instanceof Reading.Known<MemberLoad>(var known)
                                 && !known.cephDaemons().isEmpty())
-                ? List.of("members run Ceph, which has to be well again before the next one goes: --without asks it")
+                ? List.of(
+                        "members run Ceph, which must recover before the next one is taken down: check with --without")
                 : List.of();
     }
 
-    /** Members that are not there carry nothing, and can take nothing over. */
+    /** Absent members run no guests and cannot accept any. */
     private static Headroom headroom(QuorumPoll.Polled cluster, Set<Integer> lost) {
         Map<String, Reading<MemberLoad>> going = new LinkedHashMap<>();
         Map<String, Reading<MemberLoad>> staying = new LinkedHashMap<>();
@@ -282,7 +282,7 @@ public record QuorumRun(
         cluster.state().names().forEach((id, name) -> {
             if (there.contains(id)) {
                 (lost.contains(id) ? going : staying)
-                        .put(name, cluster.loads().getOrDefault(id, Reading.unknown("it was not asked")));
+                        .put(name, cluster.loads().getOrDefault(id, Reading.unknown("the member was not queried")));
             }
         });
         Map<String, String> excluded = new LinkedHashMap<>();

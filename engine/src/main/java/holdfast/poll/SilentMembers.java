@@ -11,19 +11,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which members of which clusters the nodes are that did not answer, as far as those tell who did.
+ * Matches unreachable nodes to cluster members, using what the responding members report.
  *
- * @param placed by the nodes' names in the inventory
- * @param disputed the same for nodes that could be a member, and another silent one could be it, too
+ * @param placed the matches, by inventory name
+ * @param disputed the matches that another unreachable node could also claim
  */
 record SilentMembers(Map<String, Seat> placed, Map<String, Seat> disputed) {
 
     /**
-     * The member that a silent node must be.
+     * The member that an unreachable node matches.
      *
-     * @param cluster its position
-     * @param member its name there
-     * @param byAddress whether its address says so; its name is less sure
+     * @param cluster the cluster's index
+     * @param member its name in the cluster
+     * @param byAddress whether it matched by address, which is more reliable than by name
      */
     record Seat(int cluster, String member, boolean byAddress) {}
 
@@ -33,10 +33,10 @@ record SilentMembers(Map<String, Seat> placed, Map<String, Seat> disputed) {
     }
 
     /**
-     * Each belongs to the only cluster that misses a member of its address, or else of its name.
+     * Matches each node to the only cluster that is missing a member with its address or, failing that, its name.
      *
-     * @param silent the nodes that did not answer
-     * @param missing of each cluster the members that have not been heard, with the addresses that the others know them by
+     * @param silent the unreachable nodes
+     * @param missing for each cluster, the members that did not respond, with their addresses
      */
     static SilentMembers of(List<Target> silent, List<Map<String, Collection<String>>> missing) {
         Map<Target, Seat> seats = new LinkedHashMap<>();
@@ -47,7 +47,7 @@ record SilentMembers(Map<String, Seat> placed, Map<String, Seat> disputed) {
         return new SilentMembers(placed, disputed);
     }
 
-    /** Whether a silent node is a member of the cluster at that position. */
+    /** Whether an unreachable node is a member of the cluster with this index. */
     boolean isIn(int cluster, String node) {
         Seat seat = placed.get(node);
         return seat != null && seat.cluster() == cluster;
@@ -73,8 +73,8 @@ record SilentMembers(Map<String, Seat> placed, Map<String, Seat> disputed) {
     }
 
     /**
-     * Whether another machine claims its seat, too, with as good a reason: {@code pve3.one.example} and
-     * {@code pve3.two.example} cannot both be pve3, nor two ports of one address, and nobody knows which one is.
+     * Whether another machine matches the same member equally well. {@code pve3.one.example} and
+     * {@code pve3.two.example}, or two ports of one address, cannot both be pve3.
      */
     private static boolean hasRivals(Target target, Seat seat, Map<Target, Seat> seats) {
         return seats.entrySet().stream()
@@ -92,7 +92,7 @@ record SilentMembers(Map<String, Seat> placed, Map<String, Seat> disputed) {
                         || unqualified(target.host()).equalsIgnoreCase(member);
     }
 
-    /** IPv6 addresses have many spellings. */
+    /** An IPv6 address has several notations. */
     private static String canonical(String address) {
         return Cidr.address(address).map(InetAddress::getHostAddress).orElse(address);
     }

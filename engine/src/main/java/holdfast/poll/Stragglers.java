@@ -12,20 +12,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows who is still being connected to, and gives up on those who are not worth waiting for. A login that is under way
- * is left alone: a person may be touching a security key, and it has a limit of its own.
+ * Tracks pending connections and abandons those that are not worth waiting for. A login in progress is not interrupted:
+ * the user may be touching a security key, and it has its own timeout.
  */
 final class Stragglers implements Connector {
 
     private final Connector connector;
     private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
 
-    /** @param connector opens the ways; stays the caller's to close */
+    /**
+     * Wraps a connector.
+     *
+     * @param connector opens the connections; the caller closes it
+     */
     Stragglers(Connector connector) {
         this.connector = connector;
     }
 
-    /** One thread on its way to a node. */
+    /** One thread that is connecting to a node. */
     private static final class Attempt {
         final String node;
         private @Nullable Thread thread = Thread.currentThread();
@@ -56,18 +60,18 @@ final class Stragglers implements Connector {
             }
         }
 
-        /** Whether it was given up; from now on it cannot be. */
+        /** Ends the attempt and returns whether it was abandoned. */
         synchronized boolean end() {
             thread = null;
             if (givenUp) {
-                // The interrupt was for this way alone: the thread has other nodes to visit.
+                // The interrupt was for this connection only: the thread has other nodes to query.
                 var unused = Thread.interrupted();
             }
             return givenUp;
         }
     }
 
-    /** The nodes that have been connected to for longer than that, without having shown who they are. */
+    /** Returns the nodes that have been connecting for longer than this without presenting a host key. */
     List<String> late(long nanos) {
         return attempts.stream()
                 .filter(attempt -> attempt.late(nanos))
@@ -75,7 +79,7 @@ final class Stragglers implements Connector {
                 .toList();
     }
 
-    /** Ends the way to a node; its visit tells that it did not answer. */
+    /** Abandons the connection to a node, which is then reported as unreachable. */
     void giveUp(String node) {
         attempts.stream().filter(attempt -> attempt.node.equals(node)).forEach(Attempt::giveUp);
     }
@@ -97,7 +101,7 @@ final class Stragglers implements Connector {
             throw new NodeException(
                     e,
                     Phase.CONNECT,
-                    "no answer within %d s, when enough others had answered",
+                    "no response within %d s; stopped waiting because enough other members responded",
                     (System.nanoTime() - start) / 1_000_000_000L);
         } finally {
             attempt.end();
@@ -107,6 +111,6 @@ final class Stragglers implements Connector {
 
     @Override
     public void close() {
-        // The ways are the caller's.
+        // The caller owns the connections.
     }
 }

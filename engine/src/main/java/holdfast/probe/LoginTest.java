@@ -13,7 +13,7 @@ import java.util.Set;
 public record LoginTest(
         String user, Set<String> keys, Set<String> authorities, Set<String> principals, boolean withSudo) {
 
-    /** With the user's name, the name that a result is stored under among the outputs of a node. */
+    /** Followed by the user's name, the key under which a result is stored in a node's outputs. */
     public static final String PREFIX = "login:";
 
     public LoginTest {
@@ -32,7 +32,11 @@ public record LoginTest(
         INCOMPLETE
     }
 
-    /** @param detail why it failed or is incomplete */
+    /**
+     * The result of a test.
+     *
+     * @param detail why it failed or is incomplete
+     */
     public record Result(Outcome outcome, String detail) {
 
         public static Result parse(String text) {

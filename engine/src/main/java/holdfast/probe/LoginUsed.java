@@ -3,12 +3,12 @@ package holdfast.probe;
 import java.util.Optional;
 
 /**
- * How this run got into a node.
+ * How this run logged in to a node.
  *
- * @param user who logged in, before becoming root
- * @param byKey whether a key or a certificate opened the door, or the node is this machine; false for a password
- * @param key the fingerprint of that key, such as {@code SHA256:…}; empty where it is not known
- * @param offered what the node's server offered in the key exchange; empty for this machine
+ * @param user the login user, before becoming root
+ * @param byKey true for a key, a certificate or a local connection; false for a password
+ * @param key the key's fingerprint, such as {@code SHA256:…}; empty if unknown
+ * @param offered the algorithms that the server offered in the key exchange; empty for a local connection
  */
 public record LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered) {
 

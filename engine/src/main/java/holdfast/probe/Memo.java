@@ -7,15 +7,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a pure function made of its latest arguments. Threads may share one; none waits for another one's work, so two that come at
- * the same moment both do it. Nodes choose how large it is, so it is given up before the memory runs out.
+ * Caches the most recent results of a pure function. Thread-safe without blocking on the computation, so two threads
+ * may compute the same value. Nodes control the size of the values, so the cache is dropped when memory is low.
  *
- * @param <K> all that the value is made from
- * @param <V> immutable
+ * @param <K> all inputs of the function
+ * @param <V> an immutable result
  */
 public final class Memo<K, V> {
 
-    /** What many nodes say comes often enough to stay. */
+    /** Output that many nodes share recurs often enough to stay cached. */
     private static final int KEPT = 8;
 
     private SoftReference<SequencedMap<K, V>> latest = new SoftReference<>(null);

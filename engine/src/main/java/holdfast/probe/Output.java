@@ -5,12 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
 /**
- * What a command left behind on a node.
+ * The result of a command on a node.
  *
  * @param exit the exit status, 0 to 255
  * @param stdout its standard output, decoded as UTF-8 with malformed bytes replaced
- * @param stderr its standard error, likewise
- * @param truncated whether more was printed than is kept
+ * @param stderr its standard error, decoded likewise
+ * @param truncated whether the output exceeded the size limit
  */
 public record Output(int exit, String stdout, String stderr, boolean truncated) {
 
@@ -36,7 +36,7 @@ public record Output(int exit, String stdout, String stderr, boolean truncated) 
         return stdout.lines().map(String::strip).filter(line -> !line.isEmpty());
     }
 
-    /** The one line a person needs to see why it went wrong. */
+    /** Returns a one-line error message. */
     public String complaint() {
         return stderr.lines()
                 .map(String::strip)

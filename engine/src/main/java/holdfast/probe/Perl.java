@@ -6,22 +6,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Scripts in Perl, which every Debian has ({@code perl-base} is essential). What takes a shell dozens of processes takes one
- * there, and processes are most of what a scan costs a node.
+ * Runs Perl scripts; {@code perl-base} is installed on every Debian system. One Perl process replaces dozens of shell
+ * processes, and starting processes is most of a scan's load on a node.
  */
 public final class Perl {
 
-    /** What all scripts have in common. */
+    /** The functions that all scripts share. */
     public static final String COMMON = ScriptFile.beside(Perl.class, "sections.pl");
 
-    /** How each of them is started. */
+    /** The command prefix that starts a script. */
     private static final String START =
             "command -v perl >/dev/null || { echo 'perl is not installed' >&2; exit 127; }\nexec perl -e "
                     + Shell.quote(COMMON);
 
     private Perl() {}
 
-    /** A shell command that runs a script, which may use what {@code sections.pl} has, and ends with its status. */
+    /**
+     * Returns a shell command that runs a script with the functions of {@code sections.pl} and exits with its status.
+     */
     public static String command(String script, String... arguments) {
         return START
                 + Shell.quote(script)
@@ -31,8 +33,8 @@ public final class Perl {
     }
 
     /**
-     * What {@link #command} was given, for a shell: the script's text, {@code --}, and its arguments, a word each. Empty for any
-     * other command.
+     * Returns the shell-quoted words that were passed to {@link #command}: the script, {@code --}, and its arguments.
+     * Empty for any other command.
      */
     public static Optional<String> words(String command) {
         return command.startsWith(START)

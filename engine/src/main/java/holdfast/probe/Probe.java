@@ -10,17 +10,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What to read on a node and how to understand it. A probe is data: the engine runs it, so a probe
- * that several checks share runs once, and a check can never touch a node by itself.
+ * Describes what to read on a node and how to parse it. The engine runs probes, so a probe that several checks share
+ * runs once, and a check never accesses a node directly.
  *
- * @param <T> the understood value
+ * @param <T> the parsed value
  */
 public sealed interface Probe<T> {
 
-    /** Understands what came back; an exception in a parser is {@link Reading.Unknown}. */
+    /** Parses the output. An exception in a parser results in {@link Reading.Unknown}. */
     Reading<T> read(Source source);
 
-    /** The commands that have to run for it. */
+    /** Returns the commands that the probe needs. */
     Stream<ProbeCommand> commands();
 
     /** What the parsers of this probe and of its parts did not recognize; see {@link Partial}. */
@@ -37,14 +37,14 @@ public sealed interface Probe<T> {
         };
     }
 
-    /** Its parts that need real logins. */
+    /** Returns the parts that need real logins. */
     default Stream<Logins<?>> logins() {
         return this instanceof Both<?, ?, T> both
                 ? Stream.concat(both.first().logins(), both.second().logins())
                 : Stream.empty();
     }
 
-    /** A command with a parser that sees its output whatever the exit status was. */
+    /** A command whose parser receives the output regardless of the exit status. */
     record Command<T>(ProbeCommand command, Function<Output, Reading<T>> parse) implements Probe<T> {
         @Override
         public Reading<T> read(Source source) {
@@ -54,12 +54,12 @@ public sealed interface Probe<T> {
         private Reading<T> understood(Source source) {
             return source.output(command).then(output -> {
                 if (output.truncated()) {
-                    return Reading.unknown("%s printed more than is kept", command.name());
+                    return Reading.unknown("the output of %s exceeded the size limit", command.name());
                 }
                 try {
                     return parse.apply(output);
                 } catch (RuntimeException | StackOverflowError e) {
-                    return Reading.unknown("the output of %s was not understood: %s", command.name(), e);
+                    return Reading.unknown("failed to parse the output of %s: %s", command.name(), e);
                 }
             });
         }
@@ -70,7 +70,7 @@ public sealed interface Probe<T> {
         }
     }
 
-    /** Two probes as one; unknown where either is. */
+    /** Two probes combined; unknown if either is. */
     record Both<A, B, T>(Probe<A> first, Probe<B> second, BiFunction<A, B, T> combine) implements Probe<T> {
         @Override
         public Reading<T> read(Source source) {
@@ -83,7 +83,7 @@ public sealed interface Probe<T> {
                         try {
                             return Reading.known(combine.apply(a, b));
                         } catch (RuntimeException | StackOverflowError e) {
-                            return Reading.unknown("what was read does not fit together: %s", e);
+                            return Reading.unknown("the collected data is inconsistent: %s", e);
                         }
                     }));
         }
@@ -94,7 +94,7 @@ public sealed interface Probe<T> {
         }
     }
 
-    /** A probe that may fail: its reading becomes the value, so that a check can judge the failure itself. */
+    /** A probe that may fail: its reading becomes the value, so that a check can evaluate the failure. */
     record Attempt<T>(Probe<T> probe) implements Probe<Reading<T>> {
         @Override
         public Reading<Reading<T>> read(Source source) {
@@ -107,7 +107,7 @@ public sealed interface Probe<T> {
         }
     }
 
-    /** The node's clock against the controller's; needs no command of its own. */
+    /** The offset of the node's clock from the controller's; needs no command. */
     record Clock() implements Probe<ClockOffset> {
         @Override
         public Reading<ClockOffset> read(Source source) {
@@ -120,7 +120,7 @@ public sealed interface Probe<T> {
         }
     }
 
-    /** The controller's time of the visit. */
+    /** The controller's time of collection. */
     record Now() implements Probe<Instant> {
         @Override
         public Reading<Instant> read(Source source) {
@@ -133,7 +133,7 @@ public sealed interface Probe<T> {
         }
     }
 
-    /** How this run got into the node: a remedy must not close the door that it came in by. */
+    /** How this run logged in: a fix must not disable that login method. */
     record Login() implements Probe<LoginUsed> {
         @Override
         public Reading<LoginUsed> read(Source source) {
@@ -176,7 +176,7 @@ public sealed interface Probe<T> {
         }
     }
 
-    /** What earlier scans learned of the node's cluster. */
+    /** What earlier scans recorded about the node's cluster. */
     record Remembered() implements Probe<Memory> {
         @Override
         public Reading<Memory> read(Source source) {
@@ -191,7 +191,7 @@ public sealed interface Probe<T> {
 
     /** A command whose output is parsed only when it exits with 0. */
     static <T> Probe<T> command(String name, String command, Duration limit, Function<Output, T> parse) {
-        // A record, so that two probes that were made of the same are equal.
+        // A record, so that two probes built from the same arguments are equal.
         record IfOk<T>(String name, Function<Output, T> parse) implements Function<Output, Reading<T>> {
             @Override
             public Reading<T> apply(Output output) {
@@ -203,15 +203,15 @@ public sealed interface Probe<T> {
         return any(name, command, limit, new IfOk<>(name, parse));
     }
 
-    /** A command whose exit status the parser understands. */
+    /** A command whose parser interprets the exit status. */
     static <T> Probe<T> any(String name, String command, Duration limit, Function<Output, Reading<T>> parse) {
         return new Command<>(new ProbeCommand(name, command, limit), parse);
     }
 
-    /** One whose last answer on the same machine is of use. */
+    /** Returns a probe that can reuse its previous output from the same machine. */
     static <T> Probe<T> recalling(Probe<T> probe, Recall recall) {
         if (!(probe instanceof Command<T>(var asked, var parse))) {
-            throw new IllegalArgumentException("only what a command answers is remembered");
+            throw new IllegalArgumentException("only a command probe can be cached");
         }
         return new Command<>(new ProbeCommand(asked.name(), asked.command(), asked.limit(), recall, ""), parse);
     }

@@ -4,16 +4,16 @@ import com.google.errorprone.annotations.FormatMethod;
 import java.util.function.Function;
 
 /**
- * What a probe learned: a value, or the reason why there is none. No third case, and no null.
+ * The result of a probe: a value, or the reason why there is none. Never null.
  *
- * @param <T> the understood value
+ * @param <T> the parsed value
  */
 public sealed interface Reading<T> {
 
-    /** The node answered and the answer was understood. */
+    /** The output was collected and parsed. */
     record Known<T>(T value) implements Reading<T> {}
 
-    /** There is no answer; {@code why} is a sentence for the operator. */
+    /** There is no value; {@code why} is a message for the operator. */
     record Unknown<T>(String why) implements Reading<T> {}
 
     static <T> Reading<T> known(T value) {
@@ -25,7 +25,7 @@ public sealed interface Reading<T> {
         return new Unknown<>(why.formatted(args));
     }
 
-    /** Goes on with a known value, keeps the first reason otherwise. */
+    /** Maps a known value; an unknown reading keeps its reason. */
     default <U> Reading<U> then(Function<? super T, Reading<U>> next) {
         return switch (this) {
             case Known<T>(var value) -> next.apply(value);

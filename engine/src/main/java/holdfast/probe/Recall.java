@@ -4,14 +4,14 @@ import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** What the last answer of the same machine is good for. */
+/** How a command's previous output from the same machine can be reused. */
 public sealed interface Recall {
 
     Recall NOTHING = new Nothing();
 
     Recall DAILY = new Daily(answer -> true);
 
-    /** It is asked at every visit. */
+    /** The command runs on every collection. */
     record Nothing() implements Recall {}
 
     /**
@@ -23,8 +23,8 @@ public sealed interface Recall {
     record Daily(Predicate<String> lasts) implements Recall {
 
         /**
-         * A scan tells it in {@code before} how many members may ask a server at once. Where more would, it ends with this status
-         * (EX_TEMPFAIL), and is run again in its turn, without the number.
+         * A scan passes in {@code before} how many members may query a server at once. If more would, the script exits
+         * with this status (EX_TEMPFAIL) and is run again later without the limit.
          */
         public static final int DEFERRED = 75;
 
@@ -33,10 +33,10 @@ public sealed interface Recall {
     }
 
     /**
-     * It goes on from there: the command finds a few words of its last answer in the variable {@code before}.
+     * An incremental command, which receives a short summary of its previous output in the variable {@code before}.
      *
-     * @param before those words, from the last answer
-     * @param together the last answer and the new one as one
+     * @param before derives that summary from the previous output
+     * @param together merges the previous and the new output
      */
     record Continued(UnaryOperator<String> before, BinaryOperator<String> together) implements Recall {}
 }

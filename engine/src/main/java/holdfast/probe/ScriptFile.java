@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** A script that lies in a file beside the class that uses it, where editors and linters can read it. */
+/** Loads a script that is stored next to the class that uses it, where editors and linters can read it. */
 public final class ScriptFile {
 
     private ScriptFile() {}

@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Several small answers in one output, so that one process on the node serves where five would: each begins
- * with {@code #: NAME} and ends with {@code #= STATUS}.
+ * Several small outputs in one, so that a single process on the node is enough. Each section starts with {@code #:
+ * NAME} and ends with {@code #= STATUS}.
  *
- * @param all the sections in the order in which they came
+ * @param all the sections by name
  */
 public record Sections(Map<String, Section> all) {
 
     /**
-     * The shell functions that print sections. {@code section NAME COMMAND…} runs a command with its standard
-     * error in the section; {@code contents NAME FILE} prints a file, with status 44 where there is none, and {@code small
-     * NAME FILE…} lines of text without starting a process for it.
+     * The shell functions that print sections. {@code section NAME COMMAND…} runs a command and includes its standard
+     * error; {@code contents NAME FILE} prints a file, with status 44 if it does not exist; {@code small NAME FILE…}
+     * prints text files without starting a process.
      */
     public static final String SHELL = """
             section() { printf '#: %s\\n' "$1"; shift; "$@" 2>&1; printf '\\n#= %s\\n' "$?"; }
@@ -25,16 +25,16 @@ public record Sections(Map<String, Section> all) {
             for file; do while IFS= read -r line || [ -n "$line" ]; do printf '%s\\n' "$line"; done <"$file"; done; printf '\\n#= %s\\n' "$?"; }
             """;
 
-    /** The last line of a script whose answer must be whole: see {@link #finished}. */
+    /** The last line of a script whose output must be complete; see {@link #finished}. */
     public static final String LAST = "section finished :\n";
 
     /** The status of a {@code contents} section whose file does not exist. */
     public static final int ABSENT = 44;
 
     /**
-     * One answer.
+     * One section.
      *
-     * @param text what was printed, without the last line feed
+     * @param text its output, without the final newline
      * @param exit the command's status
      */
     public record Section(String text, int exit) {
@@ -47,7 +47,7 @@ public record Sections(Map<String, Section> all) {
         all = Map.copyOf(all);
     }
 
-    /** Understands an output; a section that was begun and not ended is left out. */
+    /** Parses an output, omitting an unterminated section. */
     public static Sections parse(String text) {
         Map<String, Section> found = new LinkedHashMap<>();
         String name = null;
@@ -73,7 +73,10 @@ public record Sections(Map<String, Section> all) {
         return new Sections(found);
     }
 
-    /** Those of a script that ends with {@code clocks} of {@code sections.pl}, which come on its standard error. */
+    /**
+     * Parses the output of a script that ends with {@code clocks} from {@code sections.pl}, whose sections are on
+     * standard error.
+     */
     public static Sections withClocks(Output output) {
         Map<String, Section> all = new LinkedHashMap<>(parse(output.stdout()).all());
         Sections aside = parse(output.stderr());
@@ -83,7 +86,7 @@ public record Sections(Map<String, Section> all) {
         return new Sections(all);
     }
 
-    /** Whether a line is the mark and a status of one to three digits. */
+    /** Whether a line is the end marker with a status of one to three digits. */
     private static boolean isEnd(String text, int start, int end) {
         boolean fits = text.startsWith("#= ", start) && end - start > 3 && end - start <= 6;
         for (int at = start + 3; fits && at < end; at++) {
@@ -93,13 +96,13 @@ public record Sections(Map<String, Section> all) {
     }
 
     /**
-     * The same, when the script came to its end ({@link #LAST}).
+     * Returns these sections if the script ran to its end ({@link #LAST}).
      *
-     * @throws IllegalArgumentException when it was cut off
+     * @throws IllegalArgumentException if the output is truncated
      */
     public Sections finished() {
         if (!all.containsKey("finished")) {
-            throw new IllegalArgumentException("the answer was cut off");
+            throw new IllegalArgumentException("the output is truncated");
         }
         return this;
     }
@@ -108,11 +111,11 @@ public record Sections(Map<String, Section> all) {
         return Optional.ofNullable(all.get(name));
     }
 
-    /** The text of a section that ended well. */
+    /** Returns the text of a section whose command succeeded. */
     public Reading<String> text(String name) {
         Section section = all.get(name);
         if (section == null) {
-            return Reading.unknown("%s was not answered", name);
+            return Reading.unknown("%s is missing from the output", name);
         }
         if (section.exit() == ABSENT) {
             return Reading.unknown("%s does not exist", name);
@@ -128,7 +131,7 @@ public record Sections(Map<String, Section> all) {
         return Reading.known(section.text());
     }
 
-    /** As {@link #text}, with an absent file as an empty answer. */
+    /** Like {@link #text}, but empty for a missing file. */
     public Reading<Optional<String>> file(String name) {
         Section section = all.get(name);
         if (section != null && section.exit() == ABSENT) {

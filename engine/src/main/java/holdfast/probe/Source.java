@@ -5,19 +5,19 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** What came back from one node: the half of it that probes are read from. */
+/** The data collected from one node, which probes are read from. */
 public interface Source {
 
     /** The output of one command of the script, or why there is none. */
     Reading<Output> output(ProbeCommand command);
 
-    /** The node's clock against ours, measured while the script ran. */
+    /** Returns the node's clock offset, measured while the script ran. */
     Reading<ClockOffset> clock();
 
-    /** The controller's time of the visit: the "now" that certificates and trials are judged by. */
+    /** Returns the controller's time of collection, against which certificates and trial periods are evaluated. */
     Instant now();
 
-    /** How the visit got in. */
+    /** Returns how the run logged in. */
     LoginUsed login();
 
     /** The results of {@link Probe.Logins}, by user. */
@@ -25,16 +25,16 @@ public interface Source {
         return Map.of();
     }
 
-    /** What earlier scans learned of its cluster; nothing where no history was asked. */
+    /** Returns what earlier scans recorded about the node's cluster; empty if no history was read. */
     default Memory memory() {
         return Memory.NONE;
     }
 
     /**
-     * What a probe makes of it, worked out once where the source can keep it: many checks share one probe.
+     * Parses a probe's value, only once if the source can cache it: many checks share a probe.
      *
-     * @param probe by identity
-     * @param understand works it out
+     * @param probe the cache key, compared by identity
+     * @param understand computes the value
      */
     default <T> Reading<T> once(Probe<T> probe, Supplier<Reading<T>> understand) {
         return understand.get();

@@ -1,4 +1,4 @@
-/** What to read on a node, and how to understand it, as data. */
+/** Describes, as data, what to read on a node and how to parse it. */
 @NullMarked
 package holdfast.probe;
 

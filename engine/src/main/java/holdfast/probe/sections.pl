@@ -1,16 +1,16 @@
-# What scripts of ours in Perl have in common: sections as the shell's function prints them, files, and other programs.
-# Modules are left out: to load one costs a node more than most of what is asked there.
+# Functions shared by all Perl scripts: printing sections, reading files and running programs.
+# No modules are used: loading one costs a node more than most probes do.
 sub section { my ($name, $text, $status) = @_; print "#: $name\n", $text // "", "\n#= ", $status // 0, "\n" }
-# The node's clocks as sections on standard error, which is always sent: with them the output would never be as before. Last of all,
-# since what stands there first is taken for a script's complaint.
+# Prints the node's clocks as sections on standard error, which is always sent; on standard output they would make every
+# output differ. Call this last, because the first line of standard error is used as the error message.
 sub clocks { my $out = select STDERR; print "\n"; contents("uptime", "/proc/uptime"); section("now", time); select $out }
 sub absent { print "#: $_[0]\n#= 44\n" }
 sub give_up { my ($why, $status) = @_; print STDERR "$why\n"; exit($status // 1) }
-# A file as it stands there, a character for each byte; nothing where it cannot be read.
+# Returns the raw bytes of a file, or nothing if it cannot be read.
 sub slurp { my ($file) = @_; open(my $in, "<:raw", $file) or return; local $/; my $text = <$in>; close($in) or return; return $text // "" }
-# The same for a file that may be absent, and then is empty; one that cannot be read ends the script.
+# Like slurp, but a missing file is empty and an unreadable one ends the script.
 sub needed { my ($file) = @_; return "" unless -e $file; return slurp($file) // give_up("$file: $!") }
-# A file as a section, or what a function makes of its text.
+# Prints a file as a section, optionally filtered through a function.
 sub contents {
     my ($name, $file, $reduced) = @_;
     return absent($name) unless -e $file;
@@ -28,20 +28,20 @@ sub inputs {
     exit 76 if defined $ENV{before} && $ENV{before} =~ s/^inputs=(\d+) ?// && $1 == $sum;
     section("inputs", $sum);
 }
-# The numbers of all processes with such a name, those of containers among them.
+# The PIDs of all processes with a matching name, including those in containers.
 sub processes {
     my ($named) = @_;
     opendir(my $all, "/proc") or give_up("/proc: $!");
     return grep { /^\d+$/ && (slurp("/proc/$_/comm") // "") =~ /^(?:$named)$/ } readdir $all;
 }
 sub installed { my ($program) = @_; return grep { -x "$_/$program" } split /:/, $ENV{PATH} // "" }
-# What a program says, its complaints included, and its status; or what a function prints in a process of its own. After
-# $patience seconds it is ended, and not waited for: a hung file system lets nobody go.
+# Returns the combined output and status of a program, or of a function run in a child process. After $patience seconds
+# the child is killed and not waited for: a process on a hung file system cannot exit.
 our $patience;
 sub output {
     my @command = @_;
-    pipe(my $in, my $out) or give_up("no pipe: $!");
-    my $child = fork() // give_up("no process: $!");
+    pipe(my $in, my $out) or give_up("cannot create a pipe: $!");
+    my $child = fork() // give_up("cannot fork: $!");
     if (!$child) {
         close($in);
         open(STDOUT, ">&", $out);
@@ -64,9 +64,10 @@ sub output {
     waitpid($child, 0);
     return ($text, $? & 127 ? 128 + ($? & 127) : $? >> 8);
 }
-# A program's words as a section.
+# Prints a program's output as a section.
 sub told { my ($name, @command) = @_; section($name, output(@command)) }
-# All rows of a database of names, such as passwd, and whether these are all that there are: getent need not list what a directory keeps.
+# Returns all rows of a name service database such as passwd, and whether the list is complete: getent may not enumerate
+# a directory service.
 sub rows_of {
     my ($database) = @_;
     my ($sources) = (slurp("/etc/nsswitch.conf") // "") =~ /^$database:\s*(.*)/m;

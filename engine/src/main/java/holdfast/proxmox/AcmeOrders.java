@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How a node's certificate is renewed by itself where it comes from an ACME service.
+ * The automatic renewal of a node's ACME certificate.
  *
- * @param timer what starts {@code pveupdate} once a day
- * @param next when it does so next, as systemd says it; empty when it does not
- * @param last the last order, the first one or a renewal; empty where there was none, or none that Proxmox VE remembers
+ * @param timer the timer that starts {@code pveupdate} daily
+ * @param next its next run, as systemd prints it; empty if none is scheduled
+ * @param last the last order or renewal; empty if Proxmox VE has no record of one
  * @param missing the configured ACME plugins and account that do not exist
  */
 public record AcmeOrders(ServiceUnit timer, String next, Optional<Order> last, List<String> missing) {
@@ -23,13 +23,13 @@ public record AcmeOrders(ServiceUnit timer, String next, Optional<Order> last, L
     /**
      * A task that orders a certificate.
      *
-     * @param started when it began
-     * @param id its UPID, by which {@code pvenode task log} shows it
-     * @param ended what came of it, in its own words: {@code OK}, or the error; empty while it runs
+     * @param started its start time
+     * @param id its UPID, for {@code pvenode task log}
+     * @param ended its status: {@code OK} or the error; empty while it runs
      */
     public record Order(Instant started, String id, String ended) {
 
-        /** Whether it ended, and not well (pve-common, PVE::UPID). */
+        /** Whether the task ended with an error (pve-common, PVE::UPID). */
         public boolean failed() {
             return !ended.isEmpty() && !ended.matches("OK|WARNINGS: \\d+");
         }
@@ -44,9 +44,9 @@ public record AcmeOrders(ServiceUnit timer, String next, Optional<Order> last, L
 
     private static Reading<Optional<AcmeOrders>> of(Sections sections) {
         Optional<Sections.Section> acme = sections.section("acme");
-        // The last section tells that the others are whole.
+        // The last section shows that the output is complete.
         if (acme.isEmpty() || sections.section("pveproxy-ssl.key").isEmpty()) {
-            return Reading.unknown("the answers about certificates are not complete");
+            return Reading.unknown("the certificate data is incomplete");
         }
         if (!acme.get().ok()) {
             return Reading.known(Optional.empty());
@@ -60,7 +60,7 @@ public record AcmeOrders(ServiceUnit timer, String next, Optional<Order> last, L
                                     .filter(pair -> pair.length == 2)
                                     .forEach(pair -> values.put(pair[0], pair[1].strip()));
                             if (!values.containsKey("ActiveState")) {
-                                return Reading.unknown("systemd says nothing of pve-daily-update.timer");
+                                return Reading.unknown("systemd reported no state for pve-daily-update.timer");
                             }
                             return Reading.known(Optional.of(new AcmeOrders(
                                     new ServiceUnit(

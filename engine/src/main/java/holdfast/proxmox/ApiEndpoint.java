@@ -13,23 +13,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What answers on the API's port, asked from the node itself: through the SSH connection, so that no firewall
- * has to be opened for it.
+ * The service on the API port, tested from the node itself over SSH, so that no firewall has to be opened.
  *
- * @param listeners who holds the port
- * @param asked the address that the request went to; empty when nothing listens
- * @param connected whether the TCP connection was made
- * @param chain the certificates that were served, leaf first; empty when TLS did not finish
- * @param issuerMissing whether a certificate that vouches for another one is neither served nor among those that the
- *     node itself trusts
- * @param end the last certificate that was served, as it is
- * @param outdated what a client gets that speaks nothing newer than TLS 1.1; empty when it is refused
- * @param staticKey what a client gets that knows no forward secrecy: with the server's key, whoever recorded it can read it
- *     later; empty when it is refused
- * @param status the HTTP status line of {@code GET /api2/json/access/domains}; empty when none came
- * @param complaint what the client said, for the person who has to find out
- * @param settings the lines of {@code /etc/default/pveproxy} that decide who may connect, where it listens, and by which
- *     ciphers
+ * @param listeners the sockets on the port
+ * @param asked the address that the request was sent to; empty if nothing listens
+ * @param connected whether the TCP connection succeeded
+ * @param chain the served certificates, leaf first; empty if the TLS handshake failed
+ * @param issuerMissing whether an issuer certificate is neither served nor trusted by the node
+ * @param end the last served certificate
+ * @param outdated the session that a client limited to TLS 1.1 gets; empty if it is rejected
+ * @param staticKey the session that a client without forward secrecy gets, whose recorded traffic can later be
+ *     decrypted with the server's key; empty if it is rejected
+ * @param status the HTTP status line of {@code GET /api2/json/access/domains}; empty if there was none
+ * @param complaint the client's error message
+ * @param settings the lines of {@code /etc/default/pveproxy} that control access, listen address and ciphers
  */
 public record ApiEndpoint(
         List<Listener> listeners,
@@ -48,12 +45,12 @@ public record ApiEndpoint(
     public static final String OWNER = "pveproxy";
 
     /**
-     * A reload, never a restart: that waits 80 s for quorum and cuts consoles. A pveproxy that does not run reads its
-     * files when it starts.
+     * Reloads rather than restarts: a restart waits 80 s for quorum and disconnects consoles. A stopped pveproxy reads
+     * its files when it starts.
      */
     public static final Change.Reload RELOAD = new Change.Reload(
                     "! systemctl is-active -q pveproxy.service || systemctl reload pveproxy.service",
-                    "let pveproxy read its certificate and its settings anew")
+                    "reload pveproxy to apply its certificate and settings")
             .byHand("systemctl reload pveproxy");
 
     /** How long a reload takes: pveproxy replaces its workers one by one. */
@@ -62,13 +59,16 @@ public record ApiEndpoint(
     private static final Pattern USER = Pattern.compile("\\(\"([^\"]*)\",pid=(\\d+)");
     private static final Pattern STATUS = Pattern.compile("(?m)^HTTP/1\\.[01] (\\d{3}[^\\r\\n]{0,80})");
 
-    /** The node looks for the issuer of a certificate in vain (openssl-verification-options(1)). */
+    /** The node cannot find a certificate's issuer (openssl-verification-options(1)). */
     private static final Pattern ISSUER_MISSING = Pattern.compile("(?m)^depth=\\d+ .*\\R+verify error:num=20:");
 
     private static final Pattern SESSION =
             Pattern.compile("(?m)^Protocol version: (TLSv[0-9.]{1,3})\\R+Ciphersuite: ([A-Z0-9-]{1,60})$");
 
-    /** pveproxy closes the connection before its alert is sent; others send it, or answer with what was not offered. */
+    /**
+     * pveproxy closes the connection before sending its alert; other servers send it, or choose a protocol that was not
+     * offered.
+     */
     private static final Pattern REFUSED =
             Pattern.compile("SSL alert number \\d+|unexpected eof while reading|errno=104|unsupported protocol");
 
@@ -85,9 +85,10 @@ public record ApiEndpoint(
     private static final String ANSWER = ScriptFile.beside(ApiEndpoint.class, "api-answer.sh");
 
     /**
-     * Shell text that sets {@code listeners} to what holds the port, and {@code ask} to the address to speak to.
+     * Returns shell text that sets {@code listeners} to the sockets on the port and {@code ask} to the address to
+     * connect to.
      *
-     * @param port the API's port, 1 to 65535
+     * @param port the API port, 1 to 65535
      */
     public static String address(int port) {
         return (LISTENERS + CHOOSE).replace("@PORT@", Integer.toString(port));
@@ -99,7 +100,7 @@ public record ApiEndpoint(
         settings = List.copyOf(settings);
     }
 
-    /** The programs that hold the port and are not pveproxy; empty when there is none. */
+    /** Returns the programs other than pveproxy that listen on the port; empty if there are none. */
     public Optional<String> foreign() {
         List<String> others = listeners.stream()
                 .flatMap(listener -> listener.processes().stream())
@@ -124,10 +125,10 @@ public record ApiEndpoint(
     }
 
     /**
-     * The list of realms is what the page asks for before a login. Everything else is refused without credentials, and
-     * Proxmox VE delays each refusal by three seconds (pve-http-server, AnyEvent.pm); the limit leaves room for one.
+     * Requests the realm list, as the login page does. Everything else requires credentials, and Proxmox VE delays each
+     * rejection by three seconds (pve-http-server, AnyEvent.pm); the timeout allows for one.
      *
-     * @param port the API's port, 1 to 65535
+     * @param port the API port, 1 to 65535
      */
     public static Probe<ApiEndpoint> probe(int port) {
         return Probe.command(
@@ -159,7 +160,7 @@ public record ApiEndpoint(
                 offer(sections, "static-key"),
                 status.find() ? Optional.of(status.group(1).strip()) : Optional.empty(),
                 tls.lines()
-                        // That nobody vouches for the cluster's own CA is no reason for silence.
+                        // An untrusted cluster CA does not explain a missing response.
                         .filter(line -> !line.startsWith("verify "))
                         .filter(line -> line.contains("error") || line.contains("errno") || line.contains("refused"))
                         .findFirst()
@@ -174,7 +175,7 @@ public record ApiEndpoint(
     private static Reading<Optional<String>> offer(Sections sections, String name) {
         Optional<String> text = sections.section(name).map(Sections.Section::text);
         if (text.isEmpty()) {
-            return Reading.unknown("no handshake was tried");
+            return Reading.unknown("no TLS handshake was attempted");
         }
         Matcher session = SESSION.matcher(text.get());
         if (session.find()) {
@@ -183,13 +184,13 @@ public record ApiEndpoint(
         return REFUSED.matcher(text.get()).find()
                 ? Reading.known(Optional.empty())
                 : Reading.unknown(
-                        "openssl could not try it: %s",
+                        "openssl could not run the test: %s",
                         text.get().lines().reduce((first, last) -> last).orElse("no output"));
     }
 
     /**
-     * s_client says so, but keeps the line in its buffer when it is ended by the deadline; a refused connection
-     * ends at once, with a complaint.
+     * s_client prints CONNECTED, but the line stays in its buffer if it times out. A refused connection fails
+     * immediately with an error.
      */
     private static boolean connected(String tls) {
         return tls.contains("CONNECTED(") || (TIMED_OUT.matcher(tls).find() && !tls.contains("errno="));
@@ -198,7 +199,7 @@ public record ApiEndpoint(
     private static Listener listener(String line) {
         String[] columns = line.split("\\s+");
         if (columns.length < 5) {
-            throw new IllegalArgumentException("ss printed: " + line);
+            throw new IllegalArgumentException("unexpected ss output: " + line);
         }
         Matcher user = USER.matcher(line);
         return new Listener(

@@ -20,25 +20,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Daemons of Ceph, and whether Ceph could go on without them. The answers are those of Quincy to Tentacle: Monitor.cc,
- * MDSMonitor.cc and DaemonServer.cc in Ceph's source, and src/ceph.in for what of them is printed where.
+ * Ceph daemons, and whether Ceph can tolerate losing them. Parses the output of Quincy to Tentacle: see Monitor.cc,
+ * MDSMonitor.cc, DaemonServer.cc and src/ceph.in in the Ceph source.
  *
- * @param ids by type, as Ceph calls them
+ * @param ids the daemon IDs by type
  */
 public record CephDaemons(Map<Type, Set<String>> ids) {
 
-    /** EBUSY, with which {@code ceph} ends where the answer is no. */
+    /** EBUSY, the exit status of {@code ceph} when stopping is not safe. */
     private static final int BUSY = 16;
 
-    /** Ceph without a quorum of monitors answers nobody; ok-to-stop for disks needs a manager, too. */
+    /** Ceph does not respond without monitor quorum; ok-to-stop for OSDs also needs a manager. */
     private static final Duration LIMIT = Duration.ofSeconds(15);
 
     private static final String PATIENCE = " --connect-timeout 5";
 
-    /** What {@code ceph} takes for a name and nothing else. */
+    /** IDs that {@code ceph} cannot interpret as anything but a name. */
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}");
 
-    /** What can be asked about. */
+    /** The daemon types that can be queried. */
     public enum Type {
         MON("mon", "quorum should be preserved ("),
         OSD("osd", ""),
@@ -59,10 +59,10 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
     }
 
     /**
-     * Ceph's word on some daemons at once.
+     * Ceph's response for a set of daemons.
      *
-     * @param possible whether it can go on without them
-     * @param said its own sentence
+     * @param possible whether they can be stopped
+     * @param said Ceph's message
      */
     public record Word(boolean possible, String said) {}
 
@@ -82,7 +82,7 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
         for (Type type : Type.values()) {
             Optional<Value> listed = nodes.get(type.word());
             if (listed.isEmpty() && type == Type.MDS) {
-                // Where there never was one, its part is left out.
+                // The section is omitted if there has never been an MDS.
                 continue;
             }
             if (!(listed.orElse(null) instanceof Value.Mapping byHost)) {
@@ -108,12 +108,12 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
         throw new IllegalArgumentException("ceph node ls has a daemon without a name");
     }
 
-    /** A host as {@link #BY_HOST} has it. */
+    /** Normalizes a host name as in {@link #BY_HOST}. */
     public static String host(String name) {
         return name.replaceFirst("\\..*", "").toLowerCase(Locale.ROOT);
     }
 
-    /** These and others. */
+    /** Returns the union with other daemons. */
     public CephDaemons and(CephDaemons others) {
         Map<Type, Set<String>> all = new HashMap<>();
         Stream.of(this, others)
@@ -139,7 +139,7 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
         return new CephDaemons(kept);
     }
 
-    /** Their names, such as {@code mon.pve1} and {@code osd.3}: disks by number. */
+    /** Returns the names, such as {@code mon.pve1} and {@code osd.3}, with OSDs in numeric order. */
     public List<String> names() {
         List<String> names = new ArrayList<>();
         for (Type type : Type.values()) {
@@ -155,7 +155,7 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
                 .map(id -> type.word() + "." + id);
     }
 
-    /** Asks whether Ceph can go on without all of one type at once. */
+    /** Queries whether all daemons of one type can be stopped at once. */
     public Probe<Word> okToStop(Type type) {
         List<String> asked = names(type)
                 .map(name -> name.substring(type.word().length() + 1))
@@ -172,8 +172,8 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
     }
 
     /**
-     * A yes is only what says so: {@code mon ok-to-stop} ends with 0 for a monitor that it does not know, too. Of a no
-     * {@code ceph} prints the sentence alone.
+     * Requires an explicit yes: {@code mon ok-to-stop} also exits with 0 for an unknown monitor. For a no, {@code ceph}
+     * prints only the message.
      */
     static Reading<Word> word(Type type, List<String> asked, Output output) {
         List<String> said = Stream.concat(
@@ -188,7 +188,7 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
                             .filter(line -> line.startsWith("Error EBUSY: "))
                             .map(line -> line.substring("Error EBUSY: ".length()))
                             .findFirst()
-                            .orElse("it says that they are needed")));
+                            .orElse("Ceph reports that the daemons are required")));
         }
         if (!output.ok()) {
             return Reading.unknown("%s", output.complaint());
@@ -200,7 +200,7 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
                 .filter(line -> line.startsWith(type.yes))
                 .findFirst()
                 .map(line -> Reading.known(new Word(true, line)))
-                .orElseGet(() -> Reading.unknown("%s", said.isEmpty() ? "it said nothing" : said.get(0)));
+                .orElseGet(() -> Reading.unknown("%s", said.isEmpty() ? "ceph returned no output" : said.get(0)));
     }
 
     private static Reading<Word> disks(List<String> asked, String json) {
@@ -210,7 +210,7 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
                 : List.of();
         Optional<String> left = asked.stream().filter(id -> !about.contains(id)).findFirst();
         if (left.isPresent()) {
-            return Reading.unknown("it did not speak of osd.%s", left.get());
+            return Reading.unknown("the response does not include osd.%s", left.get());
         }
         return switch (PmxcfsJson.text(report, "ok_to_stop")) {
             case "true" -> Reading.known(new Word(true, "ok to stop"));
@@ -218,7 +218,7 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
                 Reading.known(new Word(
                         false,
                         "%s PGs are or would become offline".formatted(PmxcfsJson.text(report, "num_not_ok_pgs"))));
-            default -> Reading.unknown("it said neither yes nor no");
+            default -> Reading.unknown("the response has no valid ok_to_stop value");
         };
     }
 }

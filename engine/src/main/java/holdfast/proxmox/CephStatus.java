@@ -17,6 +17,8 @@ import java.util.List;
 public record CephStatus(String health, List<String> warnings, List<Pool> pools) {
 
     /**
+     * A Ceph pool.
+     *
      * @param size the number of replicas or chunks of each object
      * @param minSize how many of them must be available for I/O
      */

@@ -24,17 +24,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The certificate files of a node. Only certificates leave it: a key that somebody stored in the same file
- * is left out on the node.
+ * The certificate files of a node. Only certificates leave the node: a key stored in the same file is filtered out
+ * there.
  *
- * @param node {@code /etc/pve/local/pve-ssl.pem}, made by the cluster's CA
- * @param custom {@code /etc/pve/local/pveproxy-ssl.pem}, uploaded or from ACME; empty when absent
- * @param customKey whether {@code pveproxy-ssl.key} is there too, or {@code TLS_KEY_FILE} names another: without it pveproxy ignores the certificate
+ * @param node {@code /etc/pve/local/pve-ssl.pem}, issued by the cluster's CA
+ * @param custom {@code /etc/pve/local/pveproxy-ssl.pem}, uploaded or from ACME; empty if absent
+ * @param customKey whether {@code pveproxy-ssl.key} exists or {@code TLS_KEY_FILE} names another key; without one,
+ *     pveproxy ignores the certificate
  * @param authority {@code /etc/pve/pve-root-ca.pem}
- * @param nodeName the node's own name, the folder below {@code /etc/pve/nodes} that the files are in; empty when it
- *     could not be read
- * @param names what the node is called
- * @param acme whether Proxmox orders this node's certificate from an ACME service by itself
+ * @param nodeName the node's directory name in {@code /etc/pve/nodes}; empty if it could not be read
+ * @param names the node's names and addresses
+ * @param acme whether Proxmox VE orders this node's certificate automatically through ACME
  */
 public record Certificates(
         Reading<Certificate> node,
@@ -51,14 +51,14 @@ public record Certificates(
     private static final String END = "-----END CERTIFICATE-----";
     private static final int LONGEST = 100_000;
 
-    /** What {@link AcmeOrders} is read from, too: the command runs once for both. */
+    /** Shared with {@link AcmeOrders}, so that the command runs once for both. */
     static final String NAME = "proxmox.certificates";
 
     static final String COMMAND =
             Perl.command(ClusterFiles.COMMON + ScriptFile.beside(Certificates.class, "certificates.pl"));
     static final Duration LIMIT = Duration.ofSeconds(8);
 
-    /** {@code /etc/pve/local} is missing while pmxcfs is not mounted: then nothing here means anything. */
+    /** {@code /etc/pve/local} is missing while pmxcfs is not mounted; the result is then unknown. */
     public static final Probe<Certificates> PROBE = Probe.any(
             NAME,
             COMMAND,
@@ -81,17 +81,16 @@ public record Certificates(
                         ? Optional.empty()
                         : Optional.of(sections.text("pveproxy-ssl.pem").then(text -> first("pveproxy-ssl.pem", text))),
                 sections.section("pveproxy-ssl.key")
-                        .orElseThrow(
-                                () -> new IllegalArgumentException("the answers about certificates are not complete"))
+                        .orElseThrow(() -> new IllegalArgumentException("the certificate data is incomplete"))
                         .ok(),
                 sections.text("pve-root-ca.pem").then(text -> first("pve-root-ca.pem", text)),
                 name,
                 name.map(own -> NodeNames.of(own, sections))
-                        .orElseGet(() -> Reading.unknown("/etc/pve/local does not tell the node's name")),
+                        .orElseGet(() -> Reading.unknown("could not determine the node name from /etc/pve/local")),
                 sections.section("acme").map(Sections.Section::ok).orElse(false));
     }
 
-    /** The certificate that pveproxy is to serve, and its file's name: the custom one when its key is there. */
+    /** Returns the certificate that pveproxy should serve: the custom one if its key exists. */
     public Reading<Certificate> served() {
         return custom.isPresent() && customKey ? custom.get() : node;
     }
@@ -103,12 +102,10 @@ public record Certificates(
     /** The first certificate of a PEM text: the leaf of a chain. */
     static Reading<Certificate> first(String file, String pem) {
         List<Certificate> all = parse(pem);
-        return all.isEmpty()
-                ? Reading.unknown("%s holds no certificate that can be read", file)
-                : Reading.known(all.get(0));
+        return all.isEmpty() ? Reading.unknown("%s contains no readable certificate", file) : Reading.known(all.get(0));
     }
 
-    /** All certificates of a text that can be understood, in order. */
+    /** Returns all parsable certificates in a text, in order. */
     public static List<Certificate> parse(String text) {
         return parse(chain(text));
     }
@@ -119,13 +116,13 @@ public record Certificates(
             try {
                 found.add(Certificate.of(x509));
             } catch (CertificateException e) {
-                // Not a certificate: the caller sees that none was found in this place.
+                // Not a valid certificate: skip it.
             }
         }
         return found;
     }
 
-    /** The same as they are. */
+    /** Returns the same certificates as X.509 objects. */
     static List<X509Certificate> chain(String text) {
         List<X509Certificate> found = new ArrayList<>();
         for (int at = text.indexOf(BEGIN); at >= 0 && found.size() < 10; at = text.indexOf(BEGIN, at + 1)) {
@@ -145,13 +142,13 @@ public record Certificates(
                     found.add(x509);
                 }
             } catch (GeneralSecurityException | IllegalArgumentException e) {
-                // Not a certificate: the caller sees that none was found in this place.
+                // Not a valid certificate: skip it.
             }
         }
         return found;
     }
 
-    /** A pattern takes longer for this than to understand the certificate does. */
+    /** A regular expression would take longer than parsing the certificate. */
     private static boolean isBase64OrSpace(char c) {
         return (c >= 'a' && c <= 'z')
                 || (c >= 'A' && c <= 'Z')
@@ -160,15 +157,15 @@ public record Certificates(
     }
 
     /**
-     * One X.509 certificate.
+     * An X.509 certificate.
      *
      * @param subject RFC 2253
      * @param issuer RFC 2253
-     * @param notBefore the first moment of its validity
-     * @param notAfter the last moment of its validity
-     * @param fingerprint SHA-256 of its DER form, 64 lower-case hexadecimal digits
+     * @param notBefore the start of its validity
+     * @param notAfter the end of its validity
+     * @param fingerprint SHA-256 of its DER form, 64 lowercase hexadecimal digits
      * @param names its subject alternative names
-     * @param addresses those of them that are IP addresses: one that stands there as a name is worth nothing
+     * @param addresses those of type IP address; an address listed as a DNS name does not count
      */
     public record Certificate(
             String subject,
@@ -214,8 +211,8 @@ public record Certificates(
         }
 
         /**
-         * Whether a client that calls the server so takes the certificate for its own (RFC 6125). The common name counts
-         * for nothing, and a star for one whole label below a domain of two.
+         * Whether the certificate is valid for this host (RFC 6125). The common name is ignored, and a wildcard matches
+         * one label above a domain of at least two labels.
          *
          * @param host a name or an IP address
          */
@@ -232,7 +229,7 @@ public record Certificates(
                     .anyMatch(one -> one.equals(name) || one.equals(above));
         }
 
-        /** Whole days until it ends, rounded down; negative once it has ended. */
+        /** Returns the days until expiry, rounded down; negative once expired. */
         public long daysLeft(Instant now) {
             return Math.floorDiv(Duration.between(now, notAfter).toSeconds(), 86_400L);
         }

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What {@code /etc/pve} says of the cluster, as one member shows it. All of it may hang or be gone, so nothing that
- * quorum is judged by comes from here.
+ * The cluster data in {@code /etc/pve}, as one member sees it. It may hang or be missing, so quorum is never evaluated
+ * from it.
  *
- * @param corosyncConf the text of {@code /etc/pve/corosync.conf}; empty where there is none
+ * @param corosyncConf the text of {@code /etc/pve/corosync.conf}; empty if absent
  * @param guests all guests of the cluster
- * @param highAvailability the HA stack's own word
- * @param authority the fingerprint of the cluster's CA, by which two clusters of one name are told apart
- * @param now the member's time when it read HA's status, in seconds since 1970
+ * @param highAvailability the HA status
+ * @param authority the fingerprint of the cluster's CA, which distinguishes clusters with the same name
+ * @param now the member's time when it read the HA status, in seconds since 1970
  */
 public record ClusterFiles(
         Reading<Optional<String>> corosyncConf,
@@ -26,10 +26,10 @@ public record ClusterFiles(
         Reading<String> authority,
         Reading<Long> now) {
 
-    /** What scripts in Perl need for the files of {@code /etc/pve}: {@code mounted}, {@code conf}, {@code certificates}. */
+    /** Perl functions for reading {@code /etc/pve}: {@code mounted}, {@code conf}, {@code certificates}. */
     public static final String COMMON = ScriptFile.beside(ClusterFiles.class, "etc-pve.pl");
 
-    /** The limit decides how long a hung pmxcfs holds up an answer; a healthy one needs milliseconds. */
+    /** The timeout limits how long a hung pmxcfs delays the result; a healthy one needs milliseconds. */
     public static final Probe<ClusterFiles> PROBE = Probe.any(
             "cluster.files",
             Perl.command(COMMON + ScriptFile.beside(ClusterFiles.class, "cluster-files.pl")),

@@ -10,13 +10,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The host keys that a cluster knows its members by, as lines of {@code known_hosts}. They are public; the node prints
- * only what looks like such a line, so that nothing else of a file below {@code /etc/pve/priv} can leave it.
+ * The members' host keys as known to the cluster, as {@code known_hosts} lines. The node prints only lines of that
+ * form, so that nothing else from {@code /etc/pve/priv} can leave it.
  *
- * @param pinned {@code /etc/pve/nodes/NODE/ssh_known_hosts} by node: what Proxmox VE itself compares with when a member
- *     logs in to another, its RSA key (pve-cluster 8.0.6 and newer)
- * @param merged {@code /etc/pve/priv/known_hosts}, which older ones use, for all members; empty when there is none
- * @param own the keys in this node's own {@code /etc/ssh/ssh_host_*_key.pub}, type and key
+ * @param pinned {@code /etc/pve/nodes/NODE/ssh_known_hosts} by node: the RSA key that Proxmox VE verifies on logins
+ *     between members (pve-cluster 8.0.6 and newer)
+ * @param merged {@code /etc/pve/priv/known_hosts}, which older versions use for all members; empty if absent
+ * @param own the type and key of this node's {@code /etc/ssh/ssh_host_*_key.pub}
  */
 public record ClusterKeys(Map<String, Reading<String>> pinned, Reading<String> merged, Reading<String> own) {
 
@@ -30,7 +30,7 @@ public record ClusterKeys(Map<String, Reading<String>> pinned, Reading<String> m
             named='^(@revoked +)?[^ #@]+ +'
             """;
 
-    /** The merged file on its own: a long one must not cost the pinned keys. */
+    /** Reads the merged file separately, so that an oversized one does not affect the pinned keys. */
     public static final Probe<ClusterKeys> PROBE = Probe.both(
             Probe.command(
                     "cluster.pinned-keys",

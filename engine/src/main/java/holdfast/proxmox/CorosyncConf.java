@@ -14,16 +14,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * corosync.conf(5), as far as quorum and links need it: from a file, or from the map of a running corosync, which keeps
- * its settings under the same names.
+ * The quorum and link settings of corosync.conf(5), from a file or from the cmap of a running corosync, which uses the
+ * same names.
  *
  * @param clusterName {@code totem.cluster_name}
  * @param configVersion {@code totem.config_version}
  * @param nodes the node list, in order
  * @param device {@code quorum.device}; empty without a QDevice
- * @param expectedVotes {@code quorum.expected_votes}, which outranks the sum of the votes (votequorum(5))
- * @param rules the options of votequorum
- * @param protection how the members' traffic is protected
+ * @param expectedVotes {@code quorum.expected_votes}, which overrides the sum of the votes (votequorum(5))
+ * @param rules the votequorum options
+ * @param protection how cluster traffic is protected
  */
 public record CorosyncConf(
         String clusterName,
@@ -34,13 +34,13 @@ public record CorosyncConf(
         Rules rules,
         Protection protection) {
 
-    /** corosync takes no more members (PROCESSOR_COUNT_MAX in its totem.h). */
+    /** The maximum number of members (PROCESSOR_COUNT_MAX in corosync's totem.h). */
     public static final int MEMBER_LIMIT = 384;
 
-    /** Of a section with those around it (ICMAP_KEYNAME_MAXLEN in its icmap.h); each key in it repeats that. */
+    /** The maximum length of a section path (ICMAP_KEYNAME_MAXLEN in corosync's icmap.h), which every key repeats. */
     private static final int PATH_LIMIT = 255;
 
-    /** Each member has two copies of one file, within answers that differ. */
+    /** Cached, because each member returns two copies of the same file in otherwise different output. */
     private static final Memo<String, CorosyncConf> PARSED = new Memo<>();
 
     public CorosyncConf {
@@ -74,12 +74,12 @@ public record CorosyncConf(
      * The options of votequorum(5).
      *
      * @param twoNode one of two members is enough
-     * @param waitForAll after a start, all members have to be seen once; {@code two_node} implies it unless it is set
-     * @param lastManStanding what is expected shrinks with the members, some time after each loss
-     * @param lastManStandingWindowMillis how long after; 10 seconds by default
-     * @param autoTieBreaker one half goes on after an even split
-     * @param autoTieBreakerNode which half: {@code lowest}, {@code highest}, or node ids
-     * @param allowDownscale what is expected shrinks when members leave in good order
+     * @param waitForAll after a start, all members must be seen once; implied by {@code two_node} unless set
+     * @param lastManStanding the expected votes decrease some time after each loss
+     * @param lastManStandingWindowMillis that delay; 10 seconds by default
+     * @param autoTieBreaker one half keeps quorum after an even split
+     * @param autoTieBreakerNode which half: {@code lowest}, {@code highest}, or node IDs
+     * @param allowDownscale the expected votes decrease when members leave cleanly
      */
     public record Rules(
             boolean twoNode,
@@ -90,7 +90,7 @@ public record CorosyncConf(
             String autoTieBreakerNode,
             boolean allowDownscale) {
 
-        /** What Proxmox VE configures: nothing. */
+        /** The Proxmox VE default: no options. */
         public static final Rules NONE = new Rules(false, false, false, 10_000, false, "lowest", false);
     }
 
@@ -103,13 +103,13 @@ public record CorosyncConf(
      */
     public record Protection(String transport, String cipher, String hash) {
 
-        /** Whether strangers can neither read nor forge what members send to each other. */
+        /** Whether cluster traffic is both encrypted and authenticated. */
         public boolean encrypted() {
             return transport.equals("knet") && !cipher.equals("none") && !hash.equals("none");
         }
     }
 
-    /** The votes when everybody is there, the QDevice's among them. */
+    /** Returns the votes with all members present, including the QDevice's. */
     public int votes() {
         return expectedVotes.orElse(nodes.stream().mapToInt(ConfNode::votes).sum()
                 + device.map(Device::votes).orElse(0));
@@ -121,10 +121,10 @@ public record CorosyncConf(
     }
 
     /**
-     * Reads a file, line by line as corosync does (exec/coroparse.c): only a whole line is a comment, a brace that opens
-     * comes before a colon and that before a brace that closes, and of two equal keys the last one counts.
+     * Parses a file line by line as corosync does (exec/coroparse.c): only entire lines are comments, an opening brace
+     * takes precedence over a colon and a colon over a closing brace, and the last of two equal keys wins.
      *
-     * @throws IllegalArgumentException when braces do not match, sections lie too deep, or a number is none
+     * @throws IllegalArgumentException for unbalanced braces, sections nested too deeply, or an invalid number
      */
     public static CorosyncConf parse(String text) {
         return PARSED.get(text, () -> parseAnew(text));
@@ -146,7 +146,7 @@ public record CorosyncConf(
                 path.addLast(line.substring(0, brace).strip());
                 if (at(path).length() > PATH_LIMIT) {
                     throw new IllegalArgumentException(
-                            "corosync.conf has sections whose names are longer than corosync takes");
+                            "corosync.conf has a section path that exceeds corosync's length limit");
                 }
                 if (at(path).equals("nodelist.node")) {
                     node = new HashMap<>();
@@ -194,9 +194,9 @@ public record CorosyncConf(
     private static final Pattern MAP_NODE = Pattern.compile("nodelist\\.node\\.(\\d{1,5})\\.(.+)");
 
     /**
-     * Reads what {@code corosync-cmapctl} prints of the settings that a running corosync has.
+     * Parses the settings of a running corosync from {@code corosync-cmapctl} output.
      *
-     * @throws IllegalArgumentException when the node list is missing or a number is none
+     * @throws IllegalArgumentException if the node list is missing or a number is invalid
      */
     public static CorosyncConf parseMap(String text) {
         Map<String, String> flat = map(text);
@@ -209,17 +209,16 @@ public record CorosyncConf(
             }
         });
         if (nodes.isEmpty() || !flat.containsKey("nodelist.local_node_pos")) {
-            throw new IllegalArgumentException("corosync's map has no node list");
+            throw new IllegalArgumentException("corosync-cmapctl returned no node list");
         }
         if (nodes.size() > MEMBER_LIMIT) {
-            throw new IllegalArgumentException(
-                    "corosync's map lists %d nodes, and corosync takes %d at most: that is not believed"
-                            .formatted(nodes.size(), MEMBER_LIMIT));
+            throw new IllegalArgumentException("corosync-cmapctl lists %d nodes, but corosync supports at most %d"
+                    .formatted(nodes.size(), MEMBER_LIMIT));
         }
         CorosyncConf conf = of(flat, List.copyOf(nodes.values()));
-        // A count by ids is none where two members share one.
+        // Votes are counted by ID, so IDs must be unique.
         if (conf.nodes().stream().map(ConfNode::id).distinct().count() != nodes.size()) {
-            throw new IllegalArgumentException("corosync's map has two nodes of one id");
+            throw new IllegalArgumentException("corosync-cmapctl lists two nodes with the same ID");
         }
         return conf;
     }
@@ -263,7 +262,7 @@ public record CorosyncConf(
             return Optional.empty();
         }
         int sum = nodes.stream().mapToInt(ConfNode::votes).sum();
-        // Where members differ, corosync does not guess: the device has no say until it is told its votes.
+        // If members have different votes, the QDevice has none unless they are configured.
         int byDefault = sum == nodes.size() ? Math.max(0, sum - 1) : 0;
         String votes = flat.get("quorum.device.votes");
         return Optional.of(new Device(
@@ -306,7 +305,7 @@ public record CorosyncConf(
 
     private static int number(String text) {
         if (!text.matches("\\d{1,9}")) {
-            throw new IllegalArgumentException("corosync.conf has '" + text + "' where a number belongs");
+            throw new IllegalArgumentException("corosync.conf has '" + text + "' where a number is expected");
         }
         return Integer.parseInt(text);
     }

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A virtual machine or container and the node whose it is, from {@code /etc/pve/.vmlist} (pve-cluster, src/pmxcfs/status.c).
+ * A virtual machine or container and its node, from {@code /etc/pve/.vmlist} (pve-cluster, src/pmxcfs/status.c).
  *
- * @param id its number
- * @param node the member that its configuration belongs to; whether it runs is not said
+ * @param id its VMID
+ * @param node the member that owns its configuration; the guest may be stopped
  * @param type {@code qemu} or {@code lxc}
  */
 public record Guest(int id, String node, String type) {
@@ -22,9 +22,9 @@ public record Guest(int id, String node, String type) {
     }
 
     /**
-     * All guests of the cluster, by number.
+     * Returns all guests of the cluster, by VMID.
      *
-     * @throws IllegalArgumentException when it is not what pmxcfs prints
+     * @throws IllegalArgumentException if the text is not valid pmxcfs output
      */
     public static List<Guest> list(String vmlist) {
         List<Guest> guests = new ArrayList<>();
@@ -34,11 +34,11 @@ public record Guest(int id, String node, String type) {
         }
         list.get("ids").ifPresent(ids -> {
             if (!(ids instanceof Value.Mapping mapping)) {
-                throw new IllegalArgumentException("the guests of /etc/pve/.vmlist are no JSON object");
+                throw new IllegalArgumentException("the guest list in /etc/pve/.vmlist is not a JSON object");
             }
             mapping.entries().forEach((id, entry) -> {
                 if (!id.matches("\\d{1,9}") || !(entry.value() instanceof Value.Mapping guest)) {
-                    throw new IllegalArgumentException("/etc/pve/.vmlist has a guest that is none");
+                    throw new IllegalArgumentException("/etc/pve/.vmlist has an invalid guest entry");
                 }
                 if (!text(guest, "type").matches("qemu|lxc|openvz")) {
                     throw new IllegalArgumentException(

@@ -11,19 +11,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a guest needs of the member that it runs on, from its configuration (qemu-server, QemuServer.pm; pve-container,
- * LXC/Config.pm).
+ * What a guest requires of its node, from its configuration (qemu-server, QemuServer.pm; pve-container, LXC/Config.pm).
  *
- * @param id as HA writes it: {@code vm:100}
- * @param memory the most that it may take, in bytes
- * @param leastMemory what it can be pressed down to by ballooning; the same where that is off
- * @param storages where its disks lie; a path for a disk or directory of the node itself
+ * @param id the HA resource ID: {@code vm:100}
+ * @param memory its maximum memory, in bytes
+ * @param leastMemory its minimum with ballooning; equals the maximum if that is disabled
+ * @param storages the storages of its disks; a path for a local disk or directory
  * @param unreplicated the storages in which it has a disk with {@code replicate=0}
  * @param synced the members to which its last replication run succeeded recently
  * @param images the storage of the ISO image in each CD drive, such as {@code ide2}
- * @param bridges that it is plugged in to
- * @param devices of the node that are passed through to it, such as {@code hostpci0}
- * @param mappings names of devices and directories that a node may have or not
+ * @param bridges the bridges it is connected to
+ * @param devices its passthrough devices, such as {@code hostpci0}
+ * @param mappings the resource mappings that it uses
  */
 public record GuestConfig(
         String id,
@@ -52,7 +51,11 @@ public record GuestConfig(
         mappings = Set.copyOf(mappings);
     }
 
-    /** @param text the lines of its configuration, without snapshots */
+    /**
+     * Parses a guest configuration.
+     *
+     * @param text its lines, without snapshots
+     */
     static GuestConfig parse(String id, String text, Set<String> synced) {
         long memory = DEFAULT_MIB;
         long balloon = 0;
@@ -110,7 +113,10 @@ public record GuestConfig(
         return "qm set %s --%s none,media=cdrom".formatted(Shell.quote(id.replaceFirst(".*:", "")), drive);
     }
 
-    /** Empty for what is on every member: an empty drive, a cloud-init drive, which is made anew, a directory marked so. */
+    /**
+     * Empty for volumes that are available on every member: an empty drive, a cloud-init drive, which is regenerated,
+     * or a directory marked as shared.
+     */
     private static Optional<String> storage(String value) {
         String volume = option(value, "file")
                 .or(() -> option(value, "volume"))

@@ -39,12 +39,14 @@ public record GuestPlacement(
             "replication", "#.*|local:\\s*\\d+-\\d+|target\\s+\\S+|disable(?:\\s+[01])?",
             "watchdog", "open|armed");
 
-    /** Types that are shared without being told so (pve-storage, Storage/Plugin.pm), over both releases. */
+    /** Storage types that are shared implicitly in either release (pve-storage, Storage/Plugin.pm). */
     private static final Set<String> SHARED =
             Set.of("cephfs", "cifs", "drbd", "glusterfs", "iscsi", "iscsidirect", "nfs", "pbs", "rbd", "zfs");
 
     /**
-     * @param shared whether each member sees the same in it
+     * A storage.
+     *
+     * @param shared whether all members see the same content
      * @param replicable whether its volumes can be replicated, which only {@code zfspool} supports
      * @param nodes the members that have it; empty for all
      */
@@ -59,7 +61,9 @@ public record GuestPlacement(
     }
 
     /**
-     * @param except whether it is all members but these
+     * A strict node affinity rule.
+     *
+     * @param except whether it allows all members except these
      */
     public record Bound(Set<String> resources, Set<String> nodes, boolean except) {
         public Bound {
@@ -72,7 +76,11 @@ public record GuestPlacement(
         }
     }
 
-    /** @param together whether they run on one member, or each on another */
+    /**
+     * A resource affinity rule.
+     *
+     * @param together whether the resources must run on the same member or on different ones
+     */
     public record Bond(Set<String> resources, boolean together) {
         public Bond {
             resources = Set.copyOf(resources);
@@ -115,18 +123,20 @@ public record GuestPlacement(
         return mappings.getOrDefault(mapping, Set.of()).contains(node);
     }
 
-    /** Whether HA may start it there, as far as no other resource has a say in it. */
+    /** Whether HA may start the resource on the node, ignoring resource affinity. */
     public boolean allows(String node, String resource) {
         return bounds.stream().allMatch(bound -> bound.allows(resource, node));
     }
 
     /**
-     * @param mappings lines of a mapping's name and a member that has it
+     * Parses the configuration files.
+     *
+     * @param mappings lines with a mapping's name and a member that has it
      */
     static GuestPlacement of(
             String storages, String replication, String mappings, String resources, String groups, String rules) {
         Map<String, Storage> byName = new HashMap<>();
-        // It is there on every node without a line (pve-storage, Storage/Plugin.pm).
+        // Every node has this storage, even if it is not configured (pve-storage, Storage/Plugin.pm).
         byName.put("local", new Storage(false, false, Set.of()));
         for (SectionConfig.Section section : SectionConfig.parse(storages)) {
             if (!section.flag("disable")) {

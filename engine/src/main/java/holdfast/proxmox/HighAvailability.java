@@ -10,13 +10,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What Proxmox VE's HA stack says of itself in its status files, the same that {@code ha-manager status} prints after a
- * second of Perl (pve-ha-manager, src/PVE/API2/HA/Status.pm).
+ * The HA status from its status files: the same data as {@code ha-manager status}, without its second of Perl startup
+ * (pve-ha-manager, src/PVE/API2/HA/Status.pm).
  *
- * @param master the member whose CRM decides; empty where HA has never run
- * @param nodes what the CRM says of each member: {@code online}, {@code maintenance}, {@code unknown}, {@code fence}, {@code gone}
- * @param services the resources, by id
- * @param agents each member's LRM, by the member's name
+ * @param master the HA master; empty if HA has never run
+ * @param nodes the CRM's state for each member: {@code online}, {@code maintenance}, {@code unknown}, {@code fence},
+ *     {@code gone}
+ * @param services the resources, by ID
+ * @param agents each member's LRM, by member name
  * @param disarmed whether {@code disarm-ha} was requested
  * @param timestamp when the CRM last wrote its status, in seconds since 1970; 0 if never
  */
@@ -29,13 +30,15 @@ public record HighAvailability(
         long timestamp) {
 
     /**
+     * An HA resource.
+     *
      * @param id such as {@code vm:100}
-     * @param node the member that it is on
+     * @param node its current member
      * @param state such as {@code started}, {@code stopped}, {@code migrate}, {@code fence}, {@code error}
      */
     public record Service(String id, String node, String state) {
 
-        /** Whether it is neither at rest nor at work: on its way to another member, or being recovered. */
+        /** Whether the resource is being migrated or recovered. */
         public boolean moving() {
             return state.equals("migrate")
                     || state.equals("relocate")
@@ -54,8 +57,8 @@ public record HighAvailability(
     public record Agent(String mode, String state, long timestamp) {
 
         /**
-         * Whether it keeps a watchdog from resetting its node: then the node is reset about a minute after it lost
-         * quorum, or stopped. It does so while it holds its lock (LRM.pm).
+         * Whether the LRM holds its lock and feeds the watchdog, so that the node is reset about a minute after it
+         * loses quorum or the LRM stops (LRM.pm).
          */
         public boolean armed() {
             return state.equals("active") || state.equals("maintenance") || state.equals("lost_agent_lock");
@@ -81,8 +84,8 @@ public record HighAvailability(
     }
 
     /**
-     * Whether a member that stops without a farewell, or loses quorum, is reset by its watchdog. Only for members that
-     * are there: how old its word is does not matter, since clocks may differ.
+     * Whether the member's watchdog resets it after an unclean stop or a loss of quorum. Valid only for present
+     * members; the age of the status is ignored, because clocks may differ.
      */
     public boolean fences(String node) {
         Agent agent = agents.get(node);
@@ -90,9 +93,11 @@ public record HighAvailability(
     }
 
     /**
-     * @param manager the text of {@code ha/manager_status}; empty where there is none
-     * @param agents a line per member: its name, a tab, and its {@code lrm_status}
-     * @throws IllegalArgumentException when a file is not the JSON that HA writes
+     * Parses the status files.
+     *
+     * @param manager the text of {@code ha/manager_status}; empty if absent
+     * @param agents one line per member: its name, a tab, and its {@code lrm_status}
+     * @throws IllegalArgumentException if a file is not valid HA status JSON
      */
     static HighAvailability of(Optional<String> manager, String agents) {
         Map<String, Agent> lrms = new LinkedHashMap<>();

@@ -28,9 +28,11 @@ public record Links(int nodeId, List<Link> links) {
     private static final Pattern PEER = Pattern.compile("\\s+nodeid:?\\s*(\\d{1,9}):\\s*(\\S.*)");
 
     /**
+     * One link.
+     *
      * @param number 0 to 7
      * @param address this member's address on it
-     * @param peers what it says of each member by id, itself among them: {@code localhost}, {@code connected},
+     * @param peers the state of each member by ID, including this one: {@code localhost}, {@code connected},
      *     {@code disconnected}
      */
     public record Link(int number, String address, Map<Integer, String> peers) {
@@ -64,12 +66,16 @@ public record Links(int nodeId, List<Link> links) {
         return !others.isEmpty() && others.stream().allMatch(id -> reaching(id) == 0);
     }
 
-    /** @throws IllegalArgumentException when it is not what corosync-cfgtool prints for knet, or is cut off */
+    /**
+     * Parses the link status.
+     *
+     * @throws IllegalArgumentException if it is truncated or not corosync-cfgtool output for knet
+     */
     static Links parse(String text) {
         List<String> lines = text.lines().toList();
         Matcher head = HEAD.matcher(lines.isEmpty() ? "" : lines.get(0));
         if (!head.matches()) {
-            throw new IllegalArgumentException("corosync-cfgtool does not begin with the local node's id");
+            throw new IllegalArgumentException("corosync-cfgtool output does not start with the local node ID");
         }
         List<Link> links = new ArrayList<>();
         int number = -1;
@@ -93,7 +99,7 @@ public record Links(int nodeId, List<Link> links) {
             }
         }
         if (number < 0 || peers.isEmpty()) {
-            throw new IllegalArgumentException("corosync-cfgtool names no link");
+            throw new IllegalArgumentException("corosync-cfgtool lists no links");
         }
         links.add(new Link(number, address, peers));
         return new Links(Integer.parseInt(head.group(1)), links);

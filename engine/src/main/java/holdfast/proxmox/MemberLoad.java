@@ -17,16 +17,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What a member carries for the cluster, and what it could take over: what is asked when one is to be taken down.
+ * What a member runs and what it could take over; collected when a member is to be taken down.
  *
- * @param cephRunning Ceph's daemons that run there, such as {@code osd.3}
- * @param cephDaemons those and the ones that were set up there
- * @param memory what can be had without swapping, in bytes
- * @param interfaces its network interfaces, bridges among them
- * @param watchdog what resets it when it loses quorum while HA guards guests there
- * @param guests those that run there, or why that is not known
- * @param placement where guests can run, as this member reads the cluster's files
- * @param cephConfigured whether the cluster has a Ceph of its own
+ * @param cephRunning its running Ceph daemons, such as {@code osd.3}
+ * @param cephDaemons its running and configured Ceph daemons
+ * @param memory the memory available without swapping, in bytes
+ * @param interfaces its network interfaces, including bridges
+ * @param watchdog the state of its HA watchdog
+ * @param guests its running guests, or why they are unknown
+ * @param placement where guests can run, according to this member's view of the cluster files
+ * @param cephConfigured whether the cluster has its own Ceph
  */
 public record MemberLoad(
         Set<String> cephRunning,
@@ -39,8 +39,10 @@ public record MemberLoad(
         boolean cephConfigured) {
 
     /**
-     * @param open whether {@code watchdog-mux} runs and has the device
-     * @param armed whether somebody relies on it, so that it resets the node when that one stops
+     * The watchdog state.
+     *
+     * @param open whether {@code watchdog-mux} is running and has the device open
+     * @param armed whether it has a client, so that it resets the node if that client stops
      */
     public record Watchdog(boolean open, boolean armed) {}
 
@@ -58,7 +60,7 @@ public record MemberLoad(
                 Sections sections = Sections.parse(output.stdout());
                 return sections.section("watchdog").isPresent()
                         ? Reading.known(of(sections, output))
-                        : Reading.unknown("what it carries: %s", output.complaint());
+                        : Reading.unknown("could not read the member's workload: %s", output.complaint());
             });
 
     public MemberLoad {
@@ -67,7 +69,7 @@ public record MemberLoad(
         interfaces = Set.copyOf(interfaces);
     }
 
-    /** Whether Ceph belongs to the cluster, whoever runs its daemons. */
+    /** Whether the cluster has Ceph, on any member. */
     public boolean hasCeph() {
         return cephConfigured || !cephDaemons.isEmpty();
     }
@@ -123,7 +125,7 @@ public record MemberLoad(
                 text(sections, "rules"));
     }
 
-    /** An absent file has nothing in it; one that could not be read is an error. */
+    /** A missing file counts as empty; an unreadable one is an error. */
     private static String text(Sections sections, String name) {
         return switch (sections.file(name)) {
             case Reading.Known<Optional<String>>(var text) -> text.orElse("");
@@ -138,7 +140,7 @@ public record MemberLoad(
     private static Reading<Long> memory(String text) {
         Optional<Long> available = number(AVAILABLE, text);
         if (available.isEmpty()) {
-            return Reading.unknown("/proc/meminfo does not tell what is available");
+            return Reading.unknown("/proc/meminfo does not report the available memory");
         }
         long cache = number(CACHE, text).orElse(0L);
         long floor = number(FLOOR, text).orElse(cache);

@@ -12,13 +12,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Whether root of one member gets in on the others, as migration, replication and shells need it.
+ * Whether root on one member can log in to the others, as migration, replication and shells require.
  *
  * @param name the member that logs in
- * @param isRootKeyKnown whether its root's key is among those that the cluster lets in
+ * @param isRootKeyKnown whether its root key is authorized in the cluster
  * @param isHostKeyKnown whether its host key is the one that the others expect
- * @param isLinked whether root's own list of keys is the cluster's: a file in its place holds keys that are nowhere else
- * @param logins to the other online members, eight at most, and from each of these back to this one
+ * @param isLinked whether root's authorized_keys links to the cluster's; a regular file can contain keys that exist
+ *     nowhere else
+ * @param logins to at most eight other online members, and from each of them back to this one
  */
 public record MemberLogins(
         String name, boolean isRootKeyKnown, boolean isHostKeyKnown, boolean isLinked, List<Login> logins) {
@@ -40,7 +41,7 @@ public record MemberLogins(
     private static final String LOGIN = "login ";
     private static final String RETURN = "return ";
 
-    /** A login to each member takes processes on both sides, and seconds where one does not answer. */
+    /** Cached: each login needs processes on both sides, and takes seconds if a member does not respond. */
     public static final Probe<MemberLogins> PROBE = Probe.recalling(
             Probe.command(
                     "cluster.member-logins",
@@ -75,18 +76,18 @@ public record MemberLogins(
                 name, isOk(sections, "root-key"), isOk(sections, "host-key"), isOk(sections, "linked"), logins);
     }
 
-    /** The last line: before it come banners and warnings. Where its time is over, ssh says nothing. */
+    /** Returns the last line, after any banners and warnings. ssh prints nothing when it is killed by the timeout. */
     private static String reason(String said) {
         return said.lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())
                 .reduce((first, last) -> last)
-                .orElse("no answer");
+                .orElse("no response");
     }
 
     private static boolean isOk(Sections sections, String name) {
         return sections.section(name)
-                .orElseThrow(() -> new IllegalArgumentException(name + " was not answered"))
+                .orElseThrow(() -> new IllegalArgumentException(name + " is missing from the output"))
                 .ok();
     }
 }

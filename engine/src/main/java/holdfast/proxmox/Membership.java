@@ -16,20 +16,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which cluster a node belongs to, from {@code /etc/pve/.members} (pmxcfs, may be gone) and from
- * {@code /etc/corosync/corosync.conf} (a plain file, read by corosync itself).
+ * A node's cluster membership, from {@code /etc/pve/.members} (pmxcfs, may be unavailable) and
+ * {@code /etc/corosync/corosync.conf} (a regular file that corosync reads).
  *
- * @param nodeName the node's own name in the cluster; empty when neither source tells
- * @param corosyncText the text of the local corosync.conf, without secrets; empty on a standalone node
- * @param corosync the same, understood
+ * @param nodeName the node's name in the cluster; empty if neither source has it
+ * @param corosyncText the local corosync.conf without secrets; empty on a standalone node
+ * @param corosync its parsed form
  * @param members pmxcfs's view, or why there is none
  */
 public record Membership(
         String nodeName, Optional<String> corosyncText, Optional<CorosyncConf> corosync, Reading<Members> members) {
 
     /**
-     * A shell test for the program that makes a cluster of Proxmox VE; it is there while packages are upgraded, too.
-     * Debian's corosync serves others as well, Pacemaker for one: their clusters are none of ours.
+     * A shell test for the Proxmox VE cluster file system binary, which also exists during upgrades. Other software
+     * such as Pacemaker also uses corosync; those clusters are ignored.
      */
     public static final String IS_PROXMOX = "[ -e /usr/bin/pmxcfs ]";
 
@@ -41,7 +41,7 @@ public record Membership(
     private static final String FILES_NAME = "cluster.corosync-conf";
     private static final Duration FILES_LIMIT = Duration.ofSeconds(5);
 
-    /** Each file on its own time: a hung pmxcfs must not hide corosync.conf. */
+    /** Reads each file with its own timeout: a hung pmxcfs must not hide corosync.conf. */
     public static final Probe<Membership> PROBE = Probe.both(
             Probe.command(FILES_NAME, FILES, FILES_LIMIT, output -> Sections.parse(output.stdout())),
             Probe.attempt(Probe.command(
@@ -51,18 +51,20 @@ public record Membership(
                     output -> Members.parse(output.stdout()))),
             Membership::of);
 
-    /** The same without pmxcfs's view, for what is judged by corosync alone; runs the same command once for both. */
+    /**
+     * The membership without pmxcfs's view, for checks that need only corosync. Shares its command with the full probe.
+     */
     public static final Probe<Membership> OF_COROSYNC = Probe.command(
             FILES_NAME,
             FILES,
             FILES_LIMIT,
-            output -> of(Sections.parse(output.stdout()), Reading.unknown("pmxcfs was not asked")));
+            output -> of(Sections.parse(output.stdout()), Reading.unknown("pmxcfs was not queried")));
 
     static Membership of(Sections files, Reading<Members> members) {
         String uname = files.section("nodename")
                 .filter(section -> section.ok() && section.text().strip().matches("\\S+"))
                 .map(Sections.Section::text)
-                .orElseThrow(() -> new IllegalArgumentException("the node's name was not answered"))
+                .orElseThrow(() -> new IllegalArgumentException("the node name is missing from the output"))
                 .strip();
         // Proxmox's node name is uname -n up to the first dot (pve-cluster, PVE::INotify::nodename).
         String shortName = uname.replaceFirst("\\..*", "");
@@ -79,9 +81,8 @@ public record Membership(
                 membership.memberNames().size(),
                 membership.corosync().map(known -> known.nodes().size()).orElse(0));
         if (listed > CorosyncConf.MEMBER_LIMIT) {
-            throw new IllegalArgumentException(
-                    "it lists %d members, and corosync takes %d at most: that is not believed"
-                            .formatted(listed, CorosyncConf.MEMBER_LIMIT));
+            throw new IllegalArgumentException("the node lists %d members, but corosync supports at most %d"
+                    .formatted(listed, CorosyncConf.MEMBER_LIMIT));
         }
         return membership;
     }
@@ -159,20 +160,20 @@ public record Membership(
         }
 
         /**
-         * pmxcfs prints this by hand in one fixed shape, without escapes.
+         * Parses the file, which pmxcfs prints in a fixed format without escapes.
          *
-         * @throws IllegalArgumentException when it is not that shape, or cut off
+         * @throws IllegalArgumentException if it has another format or is truncated
          */
         public static Members parse(String text) {
             Matcher name = NODE_NAME.matcher(text);
             if (!name.find() || !isWhole(text)) {
-                throw new IllegalArgumentException("/etc/pve/.members is not what pmxcfs prints");
+                throw new IllegalArgumentException("/etc/pve/.members has an unexpected format");
             }
             Matcher cluster = CLUSTER.matcher(text);
             Map<String, MemberNode> nodes = new LinkedHashMap<>();
             boolean clustered = cluster.find();
             if (text.contains("\"cluster\"") && !clustered) {
-                throw new IllegalArgumentException("the cluster line of /etc/pve/.members is not understood");
+                throw new IllegalArgumentException("the cluster line in /etc/pve/.members is not recognized");
             }
             Matcher node = NODE.matcher(text);
             while (node.find()) {
@@ -196,7 +197,7 @@ public record Membership(
                     nodes);
         }
 
-        /** Names hold no braces, so the one that closes the first is the last: a cut-off text has none. */
+        /** Names contain no braces, so the brace that closes the first one must end the text. */
         private static boolean isWhole(String text) {
             String body = text.strip();
             int depth = 0;

@@ -10,12 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a node is.
+ * Basic facts about a node.
  *
  * @param hostname {@code uname -n}
  * @param os the operating system's name and version
  * @param kernel {@code uname -r}
- * @param packages the versions of the installed packages that were asked about
+ * @param packages the versions of the queried packages that are installed
  */
 public record NodeFacts(String hostname, String os, String kernel, Map<String, String> packages) {
 
@@ -44,7 +44,7 @@ public record NodeFacts(String hostname, String os, String kernel, Map<String, S
     static NodeFacts parse(Sections sections) {
         Map<String, String> packages = new HashMap<>();
         Sections.Section listed = sections.section("packages")
-                .orElseThrow(() -> new IllegalArgumentException("the packages were not listed"));
+                .orElseThrow(() -> new IllegalArgumentException("the package list is missing from the output"));
         // dpkg-query exits with 1 when one of several packages is unknown; the others are listed all the same. With
         // any other status it could not read its database, which does not mean that nothing is installed.
         if (listed.exit() > 1) {

@@ -10,13 +10,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What a node is called.
+ * A node's names and addresses.
  *
  * @param name its name in Proxmox VE
- * @param qualified the same name with a domain, as {@code /etc/hosts} has it
- * @param searched the same name in the domain that the resolver searches first, which Proxmox VE writes into the
- *     certificate that it makes (pve-cluster, PVE::Cluster::Setup)
- * @param addresses the one that the cluster knows it by; without a cluster, those that {@code /etc/hosts} has
+ * @param qualified its fully qualified name from {@code /etc/hosts}
+ * @param searched its name in the resolver's first search domain, which Proxmox VE uses in the certificates it
+ *     generates (pve-cluster, PVE::Cluster::Setup)
+ * @param addresses its cluster address; on a standalone node, those in {@code /etc/hosts}
  */
 public record NodeNames(String name, Optional<String> qualified, Optional<String> searched, List<String> addresses) {
 
@@ -24,13 +24,18 @@ public record NodeNames(String name, Optional<String> qualified, Optional<String
         addresses = List.copyOf(addresses);
     }
 
-    /** The name with the domain that both files agree on: a VPN or a lease may change the one of the resolver at any time. */
+    /**
+     * Returns the qualified name if both files agree on it: a VPN or DHCP lease can change the search domain at any
+     * time.
+     */
     public Optional<String> settled() {
         return qualified.filter(name -> searched.filter(name::equalsIgnoreCase).isPresent());
     }
 
     /**
-     * @param name the node's own
+     * Parses the names.
+     *
+     * @param name the node's name
      * @param sections {@code members}, {@code hosts} and {@code resolv.conf}, as {@code certificates.pl} prints them
      */
     static Reading<NodeNames> of(String name, Sections sections) {

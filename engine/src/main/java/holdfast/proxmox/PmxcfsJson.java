@@ -9,7 +9,11 @@ final class PmxcfsJson {
 
     private PmxcfsJson() {}
 
-    /** @throws IllegalArgumentException when the text is not one whole JSON object */
+    /**
+     * Parses a file.
+     *
+     * @throws IllegalArgumentException if the text is not one complete JSON object
+     */
     static Value.Mapping object(String file, String text) {
         Problems problems = new Problems();
         if (Json.read(file, text, problems).orElse(null) instanceof Value.Mapping object) {
@@ -18,7 +22,7 @@ final class PmxcfsJson {
         throw new IllegalArgumentException(file + " is not a JSON object");
     }
 
-    /** A text or number of the object; empty when it is missing, null, or no such thing. */
+    /** Returns a string or number member; empty if it is missing, null or of another type. */
     static String text(Value.Mapping object, String key) {
         return object.get(key)
                 .filter(value -> !value.isNull())
@@ -26,7 +30,7 @@ final class PmxcfsJson {
                 .orElse("");
     }
 
-    /** An object in the object; an empty one when it is missing. */
+    /** Returns a nested object; an empty one if it is missing. */
     static Value.Mapping inner(Value.Mapping object, String key) {
         return object.get(key).orElse(null) instanceof Value.Mapping inner
                 ? inner

@@ -12,14 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * corosync's own count, as one member sees it ({@code corosync-quorumtool -s}).
+ * corosync's vote count as one member sees it ({@code corosync-quorumtool -s}).
  *
  * @param quorate whether this member's partition has quorum
- * @param ringId changes at each change of membership; members of one partition share it
- * @param expected the votes that corosync expects: configured, or lowered by {@code pvecm expected}
- * @param highestExpected never shrinks by itself
- * @param total the votes present in this partition, the QDevice's among them
- * @param needed how many votes make a quorum
+ * @param ringId changes with each membership change; shared within a partition
+ * @param expected the expected votes: as configured, or lowered by {@code pvecm expected}
+ * @param highestExpected never decreases automatically
+ * @param total the votes in this partition, including the QDevice's
+ * @param needed the votes required for quorum
  * @param flags such as {@code Quorate}, {@code 2Node}, {@code Qdevice}
  * @param members the partition's members
  */
@@ -36,13 +36,11 @@ public record Quorum(
     /** A line of the membership table; id 0 is the QDevice. */
     public record Voter(int id, int votes, Optional<String> device, String name, boolean local) {}
 
-    /** corosync is not running or its IPC failed: exit status 1. Never taken for "not quorate". */
+    /** Exit status 1 means that corosync is not running or its IPC failed. It is never treated as "not quorate". */
     private static final Probe<Quorum> STATUS = Probe.any(
             "cluster.quorum",
             "if ! " + Membership.IS_PROXMOX
-                    + "; then echo 'this is no Proxmox VE node: its corosync is none of ours' >&2; exit 127; fi\n"
-                    + "if ! command -v corosync-quorumtool >/dev/null; then echo 'corosync-quorumtool is not installed' >&2; exit 127; fi\n"
-                    + "corosync-quorumtool -s",
+                    + "; then echo 'this is not a Proxmox VE node, so its corosync is ignored' >&2; exit 127; fi\nif ! command -v corosync-quorumtool >/dev/null; then echo 'corosync-quorumtool is not installed' >&2; exit 127; fi\ncorosync-quorumtool -s",
             Duration.ofSeconds(6),
             Quorum::read);
 
@@ -66,7 +64,7 @@ public record Quorum(
         members = List.copyOf(members);
     }
 
-    /** How many more votes may go before quorum is lost; negative when it is lost already. */
+    /** Returns how many more votes can be lost; negative without quorum. */
     public int margin() {
         return total - needed;
     }
@@ -76,28 +74,35 @@ public record Quorum(
         return flags.contains("Qdevice");
     }
 
-    /** Whether there is no count because corosync does not run: the tool asks its map first, which answers if it does. */
+    /**
+     * Whether the count is missing because corosync is not running. The tool connects to cmap first, which fails only
+     * then.
+     */
     public static boolean stopped(Reading<Quorum> count) {
         return count instanceof Reading.Unknown<Quorum>(var why)
-                && why.startsWith("corosync does not answer: ")
+                && why.startsWith("corosync is not responding: ")
                 && why.contains("Cannot initialize CMAP service");
     }
 
     static Reading<Quorum> read(Output output) {
         // 0: quorate, 2: not quorate, anything else: an error (corosync, tools/corosync-quorumtool.c).
         if (output.exit() != 0 && output.exit() != 2) {
-            return Reading.unknown("corosync does not answer: %s", output.complaint());
+            return Reading.unknown("corosync is not responding: %s", output.complaint());
         }
         Quorum quorum = parse(output.stdout());
         if (quorum.quorate() != (output.exit() == 0)) {
             return Reading.unknown(
-                    "corosync-quorumtool says Quorate: %s and exits with %d",
+                    "corosync-quorumtool reported Quorate: %s but exited with status %d",
                     quorum.quorate() ? "Yes" : "No", output.exit());
         }
         return Reading.known(quorum);
     }
 
-    /** @throws IllegalArgumentException when a field is missing: a cut-off answer is no answer */
+    /**
+     * Parses the status.
+     *
+     * @throws IllegalArgumentException if a field is missing, as in truncated output
+     */
     static Quorum parse(String text) {
         Fields fields = new Fields(new java.util.HashMap<>());
         List<Voter> voters = new ArrayList<>();
@@ -117,17 +122,17 @@ public record Quorum(
                 }
             }
         }
-        // The table is the end of the text: it must be whole, line by line.
+        // The table ends the output, so check that it is complete.
         long rows = voters.stream().filter(voter -> voter.id() != 0).count();
         String flags = fields.text("Flags");
-        // Where only this member's client is gone, the row stays, with no votes, and the flag does not.
+        // If only this member's QDevice client is down, the row remains with no votes, but the flag is cleared.
         boolean device = !flags.contains("Qdevice") || voters.stream().anyMatch(voter -> voter.id() == 0);
         if (rows == 0 || rows != fields.number("Nodes") || !device || !text.endsWith("\n")) {
-            throw new IllegalArgumentException("the membership table is not complete");
+            throw new IllegalArgumentException("the corosync membership table is incomplete");
         }
         if (rows > CorosyncConf.MEMBER_LIMIT
                 || voters.stream().map(Voter::id).distinct().count() != voters.size()) {
-            throw new IllegalArgumentException("the membership table lists more than corosync can have");
+            throw new IllegalArgumentException("the corosync membership table has too many or duplicate members");
         }
         return new Quorum(
                 fields.text("Quorate").equals("Yes"),
@@ -147,7 +152,7 @@ public record Quorum(
                 Integer.decode(row.group(1)),
                 Integer.parseInt(row.group(2)),
                 Optional.ofNullable(row.group(3)),
-                // Without the blanks before it: looking for them would take a hostile line's length squared.
+                // Do not match the preceding blanks: that would take quadratic time on a malicious line.
                 name.replaceFirst("\\((local|votes \\d{1,9})\\)$", "").stripTrailing(),
                 local);
     }

@@ -32,7 +32,7 @@ public record QuorumDevice(String state, String host, String algorithm) {
             });
             String state = fields.get("State");
             return state == null
-                    ? Reading.unknown("corosync-qdevice-tool tells no state")
+                    ? Reading.unknown("corosync-qdevice-tool reported no state")
                     : Reading.known(new QuorumDevice(
                             state, fields.getOrDefault("QNetd host", ""), fields.getOrDefault("Algorithm", "")));
         });

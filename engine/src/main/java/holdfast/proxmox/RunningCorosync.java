@@ -9,23 +9,29 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * What the corosync of one member runs with, asked of itself: no file can be edited without being loaded here.
+ * The state of a member's running corosync, queried from the daemon rather than from files.
  *
- * @param settings the settings in effect, or why they could not be read
+ * @param settings the effective settings, or why they could not be read
  * @param links the links, or why they could not be read
- * @param device the QDevice's client; unknown where it does not run or is not installed
+ * @param device the QDevice client; unknown if it is not running or not installed
  */
 public record RunningCorosync(Reading<Settings> settings, Reading<Links> links, Reading<QuorumDevice> device) {
 
     /**
-     * @param conf the settings in effect
-     * @param waitingForAll no quorum before all members have been seen once ({@code wait_for_all})
-     * @param lowestId the lowest id among the members when this one was quorate the last time by its votes
-     * @param highestId the highest
+     * The running settings.
+     *
+     * @param conf the effective configuration
+     * @param waitingForAll no quorum until all members have been seen once ({@code wait_for_all})
+     * @param lowestId the lowest member ID when this member was last quorate by its votes
+     * @param highestId the highest member ID at that time
      */
     public record Settings(CorosyncConf conf, boolean waitingForAll, OptionalInt lowestId, OptionalInt highestId) {
 
-        /** @throws IllegalArgumentException when the node list is missing or a number is none */
+        /**
+         * Parses cmap output.
+         *
+         * @throws IllegalArgumentException if the node list is missing or a number is invalid
+         */
         static Settings parse(String text) {
             Map<String, String> flat = CorosyncConf.map(text);
             return new Settings(
@@ -44,8 +50,8 @@ public record RunningCorosync(Reading<Settings> settings, Reading<Links> links, 
     }
 
     /**
-     * The prefixes leave out {@code totem.key}, which can hold the members' common secret. Each tool takes a few
-     * milliseconds, so one after the other is cheaper than a process more for each.
+     * The prefixes exclude {@code totem.key}, which can contain the cluster's shared secret. Each tool takes a few
+     * milliseconds, so running them in sequence is cheaper than an extra process for each.
      */
     private static final Probe<RunningCorosync> STATE = Probe.command(
             "cluster.corosync",

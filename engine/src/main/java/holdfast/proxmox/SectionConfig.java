@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files in which Proxmox VE keeps storages, realms, HA resources and the like: sections {@code TYPE: NAME} with
- * indented options (pve-common, SectionConfig.pm).
+ * Parses the files in which Proxmox VE stores storages, realms, HA resources and so on: {@code TYPE: NAME} sections
+ * with indented options (pve-common, SectionConfig.pm).
  */
 public final class SectionConfig {
 
@@ -18,14 +18,18 @@ public final class SectionConfig {
     private SectionConfig() {}
 
     /**
-     * @param key of an option
-     * @param value empty where the line has none, as a switch may
+     * An option.
+     *
+     * @param key its name
+     * @param value empty if the line has none, as for a flag
      */
     public record Option(String key, String value) {}
 
     /**
-     * @param type in lower case
-     * @param options in the order of the file, which may have one twice
+     * A section.
+     *
+     * @param type in lowercase
+     * @param options in file order, possibly with duplicates
      */
     public record Section(String type, String name, List<Option> options) {
         public Section {
@@ -40,14 +44,14 @@ public final class SectionConfig {
                     .findFirst();
         }
 
-        /** Whether an option is switched on: a switch without a value is. */
+        /** Whether a flag is enabled; a flag without a value is. */
         public boolean flag(String key) {
             return option(key)
                     .filter(value -> value.isEmpty() || value.equals("1"))
                     .isPresent();
         }
 
-        /** The items of a list, which commas, semicolons or blanks part. */
+        /** Returns the items of a list separated by commas, semicolons or whitespace. */
         public List<String> list(String key) {
             return Stream.of(option(key).orElse("").split("[,;\\s]+"))
                     .filter(item -> !item.isEmpty())
@@ -56,8 +60,7 @@ public final class SectionConfig {
     }
 
     /**
-     * All sections in their order. One ends with a line that has nothing in it, not even a blank: until then the header of
-     * another one is a line like any other, and ignored.
+     * Returns all sections in order. A section ends only at a completely empty line; a header before that is ignored.
      */
     public static List<Section> parse(String text) {
         List<Section> sections = new ArrayList<>();
@@ -83,7 +86,7 @@ public final class SectionConfig {
         return sections;
     }
 
-    /** {@code TYPE: NAME}, with or without the blank; empty where the line is none. */
+    /** Parses {@code TYPE: NAME}, with or without the space; empty if the line is not a header. */
     private static List<String> header(String line) {
         String all = line.stripTrailing();
         int colon = all.lastIndexOf(':');

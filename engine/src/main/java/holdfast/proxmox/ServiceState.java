@@ -11,16 +11,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What systemd says of one unit (systemctl(1) show).
+ * The state of a systemd unit (systemctl(1) show).
  *
  * @param id the unit's name
  * @param load {@code loaded}, {@code masked}, {@code not-found}
  * @param active its ActiveState, such as {@code failed}
  * @param sub {@code running}, {@code dead}, {@code auto-restart}
  * @param unitFile {@code enabled}, {@code disabled}, {@code masked}
- * @param linked whether the boot's target wants it, which a mask hides
- * @param restarts how often systemd has restarted it by itself since it was last started by hand
- * @param runningSeconds how long the main process has run; empty when it does not
+ * @param linked whether the boot target wants it, which a mask hides
+ * @param restarts the automatic restarts since the last manual start
+ * @param runningSeconds how long the main process has run; empty if it is not running
  */
 public record ServiceState(
         String id,
@@ -32,10 +32,7 @@ public record ServiceState(
         int restarts,
         Optional<Double> runningSeconds) {
 
-    /**
-     * The services behind the API (the proxy and the daemon that does what it asks for), the firewall, and what else a node needs
-     * after a start, by their ids.
-     */
+    /** The API services, the firewall, and the other services that a node needs after boot, by unit name. */
     public static final Probe<Map<String, ServiceState>> PROBE = Probe.command(
             "proxmox.services",
             Sections.SHELL + """
@@ -88,7 +85,11 @@ public record ServiceState(
         };
     }
 
-    /** @param name the unit's name, of our own text: what the node printed is not used in commands */
+    /**
+     * Converts the state for use in a fix.
+     *
+     * @param name the unit's name as defined by holdfast; node output is never used in commands
+     */
     public ServiceUnit unit(String name) {
         return new ServiceUnit(name, load, active, unitFile, linked);
     }
@@ -97,7 +98,7 @@ public record ServiceState(
         return active.equals("active");
     }
 
-    /** Being restarted at this moment, or restarted by itself again and again and up for less than five minutes. */
+    /** Whether the unit is restarting now, or has restarted repeatedly and been up for less than five minutes. */
     public boolean isCrashLooping() {
         return sub.equals("auto-restart") || (restarts >= 2 && runningSeconds.orElse(0.0) < 300);
     }

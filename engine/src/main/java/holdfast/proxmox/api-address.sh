@@ -1,4 +1,4 @@
-# The address to speak to. Given: listeners, as ss prints them.
+# Chooses the address to connect to. Given: listeners, as ss prints them.
 # shellcheck disable=SC2154
 choose() {
     ask=${4%:*}

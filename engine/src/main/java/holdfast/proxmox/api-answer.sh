@@ -1,16 +1,16 @@
-# What the API answers on the node itself. Given: PORT, ask, listeners, and key where pveproxy's settings name one.
+# Tests the API from the node itself. Given: PORT, ask, listeners, and key if pveproxy's settings name one.
 command -v openssl >/dev/null || { echo 'openssl is not installed' >&2; exit 127; }
 file=/etc/pve/local/pve-ssl.pem
 # shellcheck disable=SC2154
 { [ -z "$key" ] && [ ! -e /etc/pve/local/pveproxy-ssl.key ]; } || file=/etc/pve/local/pveproxy-ssl.pem
-# The answer. Status 3: another certificate than the file's is served.
+# Prints the response. Status 3: the served certificate differs from the file.
 tls() {
     # shellcheck disable=SC2154 # given
     printf 'GET /api2/json/access/domains HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' |
         { timeout -k 1 "$1" openssl s_client -ign_eof -showcerts -connect "$ask:$PORT" 2>&1; printf '\nstatus %s\n' "$?"; } |
         awk -v file="$file" '
             function leaf(line) { gsub(/[ \r]/, "", line); return line }
-            # The keys of this session stay here; and without what differs each time, the answer can be as before.
+            # Session keys must not leave the node. Dropping lines that vary also lets unchanged output be recognized.
             /^ +(Session-ID|Master-Key|Resumption PSK|Start Time):|^ +[0-9a-f]+ - |^(Date|Expires): / { next }
             (size += length($0) + 1) <= 65536 { print }
             size > 65536 { exit }
@@ -32,19 +32,20 @@ until=$((now + 8))
 answer=$(tls 9)
 other=$?
 uptime
-# For some seconds after a reload pveproxy's old workers still answer.
+# The old pveproxy workers still respond for a few seconds after a reload.
 while [ "$other" = 3 ] && [ "$now" -lt "$until" ] && young; do
     sleep 1
     answer=$(tls 3)
     other=$?
     uptime
 done
-# A handshake of a client that knows these suites alone. The node's own configuration of OpenSSL must not keep it from asking.
+# A handshake limited to these cipher suites. The node's OpenSSL configuration must not prevent the attempt.
 handshake() {
     OPENSSL_CONF=/dev/null timeout -k 1 2 openssl s_client -brief -verify_quiet -no-CAfile -no-CApath -connect "$ask:$PORT" "$@" </dev/null 2>&1
 }
-# What a server of today refuses is asked where a handshake has just ended, well or not: who hangs is not asked again. The first
-# offer holds every suite that TLS 1.1 knows, and every one without forward secrecy: who takes none of them needs no second.
+# Test obsolete protocols only after a handshake has ended, successfully or not: a hung server is not tried again. The
+# first offer has every TLS 1.1 suite and every suite without forward secrecy; if it is rejected, no second test is
+# needed.
 case $answer in
     *'-----END CERTIFICATE'* | *'SSL routines'*)
         outdated=$(handshake -min_protocol TLSv1 -max_protocol TLSv1.2 -cipher kRSA:SHA1:@SECLEVEL=0)
@@ -58,5 +59,5 @@ case $answer in
         printf '#: outdated\n%s\n#= 0\n#: static-key\n%s\n#= 0\n' "$outdated" "$static"
         ;;
 esac
-# The last one: without it the answer is not whole.
+# The last section marks the output as complete.
 printf '#: tls\n%s\n#= 0\n' "$answer"

@@ -1,8 +1,8 @@
-# Who holds the API's port, and the settings that decide who may connect. Given: listeners, section.
+# Prints the listeners on the API port and the access settings. Given: listeners, section.
 section listeners printf '%s\n' "$listeners"
 printf '#: settings\n'
 key=
-# shellcheck disable=SC2034 # the key is for who compares certificates
+# shellcheck disable=SC2034 # key is used by api-answer.sh
 if [ -e /etc/default/pveproxy ]; then
     while read -r line || [ -n "$line" ]; do
         case $line in

@@ -8,8 +8,8 @@ section("acme", "", $acme ? 0 : 1);
 contents("pve-ssl.pem", "/etc/pve/local/pve-ssl.pem", \&certificates);
 contents("pveproxy-ssl.pem", "/etc/pve/local/pveproxy-ssl.pem", \&certificates);
 contents("pve-root-ca.pem", "/etc/pve/pve-root-ca.pem", \&certificates);
-# Where the node orders its certificate by itself: the timer behind that, and how the last order ended. A task's end comes into
-# the lists when the next one starts; its own log has it before (pve-common, PVE::UPID).
+# With ACME: the renewal timer and the result of the last order. The task lists record a task's end only when the next
+# one starts; its log has it earlier (pve-common, PVE::UPID).
 if ($acme) {
     local $patience = 3;
     told("timer", "systemctl", "show", "-p", "LoadState,ActiveState,UnitFileState,NextElapseUSecRealtime", "pve-daily-update.timer");
@@ -33,16 +33,16 @@ if ($acme) {
         my $log = slurp("/var/log/pve/tasks/" . substr($started, 7) . "/$task") // "";
         $ended = $1 if $log =~ /^TASK (?:ERROR: )?(.*)\n*\z/m;
     }
-    # An address may bear a secret behind its question mark.
+    # A URL may contain a secret in its query string.
     $ended =~ s/\?\S*//g;
     section("order", $unread // ($task eq "" ? "" : join("\n", hex $started, $task, substr($ended, 0, 500))), $unread ? 1 : 0);
 }
-# What the node is called: of each file only the lines that say it.
+# The node's names: only the relevant lines of each file.
 my $name = ($folder // "") =~ m{([^/]+)$} ? $1 : "";
 sub lines { my ($wanted) = @_; return sub { join "\n", grep { $_ =~ $wanted } split /\n/, $_[0] } }
 contents("members", "/etc/pve/.members");
 contents("hosts", "/etc/hosts", lines(qr/\s\Q$name\E(?:\s|$)/i));
 contents("resolv.conf", "/etc/resolv.conf", lines(qr/^(?:search|domain)\s/));
-# The last one: without it the answer is not whole.
+# The last section marks the output as complete.
 my $named = (slurp("/etc/default/pveproxy") // "") =~ /^[ \t]*(?:export[ \t]+)?TLS_KEY_FILE=./m;
 section("pveproxy-ssl.key", "", $named || -e "/etc/pve/local/pveproxy-ssl.key" ? 0 : 1);

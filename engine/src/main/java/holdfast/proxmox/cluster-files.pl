@@ -1,4 +1,4 @@
-# What /etc/pve says of the cluster. Given: sections.pl, etc-pve.pl.
+# Prints the cluster data in /etc/pve. Given: sections.pl, etc-pve.pl.
 mounted();
 conf("corosync.conf", "/etc/pve/corosync.conf");
 contents("vmlist", "/etc/pve/.vmlist");

@@ -1,17 +1,17 @@
-# What a member carries, and what it could take over from another. Given: sections.pl, etc-pve.pl.
+# Prints what a member runs and what it could take over. Given: sections.pl, etc-pve.pl.
 sub names { my ($directory) = @_; opendir(my $in, $directory) or return; return sort grep { !/^\.\.?$/ } readdir $in }
 my @sockets = split /\n/, slurp("/proc/net/unix") // give_up("/proc/net/unix: $!");
-# A daemon of Ceph that runs listens on a socket, one that was set up has a directory. The socket's file outlives a crash.
+# A running Ceph daemon listens on a socket; a configured one has a directory. The socket file remains after a crash.
 my %listening = map { m{/(ceph-[^/]+\.asok)$} ? ($1 => 1) : () } @sockets;
 section("ceph-running", join "", map { $listening{$_} && /^ceph-((?:mon|osd|mds)\..+)\.asok$/ ? "$1\n" : () } names("/run/ceph"));
 section("ceph", join "", map { my $type = $_; map { /^ceph-(.+)$/ ? "$type.$1\n" : () } names("/var/lib/ceph/$type") } "mon", "osd", "mds");
-# ZFS gives its cache back down to a floor, and the kernel does not count that as available.
+# ZFS can shrink its cache to a minimum, but the kernel does not count that memory as available.
 section("memory", join "", map { /^(?:MemAvailable:|size |c_min )/ ? "$_\n" : () } map { split /\n/, slurp($_) // "" } "/proc/meminfo", "/proc/spl/kstat/zfs/arcstats");
 section("interfaces", join "", map { /^(?:tap|veth|fwbr|fwpr|fwln|lo$)/ ? () : "$_\n" } names("/sys/class/net"));
 # watchdog-mux listens while it holds the device open, and has a marker while HA's agent or manager keeps it from firing
 # (pve-ha-manager, watchdog-mux.c).
 section("watchdog", join "", (grep { m{/watchdog-mux\.sock$} } @sockets) ? "open\n" : (), -e "/run/watchdog-mux.active" ? "armed\n" : ());
-# Which guests run, as Proxmox VE finds it out itself.
+# Detect running guests as Proxmox VE does.
 my @running;
 for my $file (names("/run/qemu-server")) {
     my ($id) = $file =~ /^(\d+)\.pid$/ or next;
@@ -29,11 +29,11 @@ contents("synced", "/var/lib/pve-manager/pve-replication-state.json", sub {
         map { !$jobs->{$_}{fail_count} && ($jobs->{$_}{last_sync} // 0) > time - 2 * 86400 && m{^local/([A-Za-z0-9-]+)$} ? "$guest $1\n" : () } sort keys %$jobs;
     } grep { /^\d+$/ } sort keys %$state;
 });
-# /etc/pve may hang: what was read by now is told all the same.
+# /etc/pve may hang: the sections above are still reported.
 sub configured {
 mounted();
 section("ceph-configured") if -e "/etc/pve/ceph.conf";
-# Of a file of sections their heads and the named options.
+# Prints the section headers and the named options of a file.
 sub told_of { my ($name, $file, $options) = @_; contents($name, $file, sub { join "", map { /^\s+(?:$options)\b/ || /^(?:\S+:\s*\S+\s*)?$/ ? "$_\n" : () } split /\n/, $_[0] }) }
 told_of("storages", "/etc/pve/storage.cfg", "nodes|shared|disable");
 told_of("resources", "/etc/pve/ha/resources.cfg", "group|state");
@@ -50,7 +50,7 @@ for my $type ("pci", "usb", "directory") {
     }
 }
 section("mappings", $mapped);
-# One that is just coming from another member has no configuration here. What follows the first [ are snapshots.
+# A guest that is migrating to this node has no configuration here yet. Snapshots start at the first [.
 for (@running) {
     my ($guest, $file) = @$_;
     next unless -e "/etc/pve/local/$file";
@@ -61,5 +61,5 @@ section("finished");
 }
 $patience = 2;
 my ($text, $status) = output(\&configured);
-if ($status) { print STDERR $status == 124 ? "it does not answer\n" : $text =~ /([^\n]*\n)$/; exit 1 }
+if ($status) { print STDERR $status == 124 ? "timed out\n" : $text =~ /([^\n]*\n)$/; exit 1 }
 print $text;

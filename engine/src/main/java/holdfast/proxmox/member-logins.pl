@@ -2,7 +2,7 @@
 my ($function) = @ARGV;
 mounted();
 my $members = needed("/etc/pve/.members");
-my ($me) = $members =~ /"nodename":\s*"([A-Za-z0-9-]+)"/ or give_up("/etc/pve/.members does not tell the node's name");
+my ($me) = $members =~ /"nodename":\s*"([A-Za-z0-9-]+)"/ or give_up("/etc/pve/.members does not contain the node's name");
 sub files_in { my ($directory, $named) = @_; opendir(my $all, $directory) or return; return map { "$directory/$_" } sort grep { /$named/ } readdir $all }
 inputs(\join(" ", $members =~ /("[^"]+":\s*\{\s*"id"[^}]*)/g), \needed("/etc/pve/nodes/$me/ssh_known_hosts"),
     files_in("/etc/ssh", qr/^ssh/), files_in("/etc/ssh/sshd_config.d", qr/\.conf$/), files_in("/root/.ssh", qr/^(?:id_|config|authorized_keys)/));
@@ -12,12 +12,13 @@ while ($members =~ /"([A-Za-z0-9-]+)":\s*\{\s*"id":\s*\d+,\s*"online":\s*1,\s*"i
     elsif ($met) { push @behind, [$1, $2] }
     else { push @before, [$1, $2] }
 }
-# A ring that begins behind this node: sshd turns some away when ten are not in yet (sshd_config(5), MaxStartups).
+# Use ring order, starting after this node: sshd rejects some connections once ten are unauthenticated (sshd_config(5),
+# MaxStartups).
 my @asked = (@behind, @before);
 splice @asked, 8 if @asked > 8;
 my ($begun, @running) = time;
 for my $peer (@asked) {
-    my $child = open(my $in, "-|") // give_up("no process: $!");
+    my $child = open(my $in, "-|") // give_up("cannot fork: $!");
     if (!$child) { login("login", @$peer, "true"); exit 0 }
     push @running, $in;
 }
@@ -25,7 +26,7 @@ section("name", $me);
 my @reached;
 for my $in (@running) {
     my ($peer, $said) = (shift @asked, join "", <$in>);
-    close($in) or give_up("a login was cut off");
+    close($in) or give_up("a login test was interrupted");
     print $said;
     push @reached, $peer if $said =~ /^#= 0\n\z/m;
 }
@@ -34,8 +35,8 @@ for my $in (@running) {
 for my $peer ($own ? @reached : ()) {
     login("return", @$peer, "$function\npeer_ssh $me $own true -oLogLevel=VERBOSE") if time - $begun < 8;
 }
-# One that is turned away before sshd's greeting is tried again while there is time for it; newer clients tell that only when they are
-# verbose. No other is: a failed login is held against this member.
+# Retry a connection that is dropped before sshd's banner while time remains; newer clients report this only in verbose
+# mode. Retry nothing else: failed logins count against this member.
 sub login {
     my ($kind, $name, $address, $command) = @_;
     while (1) {
@@ -46,7 +47,7 @@ sub login {
         select undef, undef, undef, 0.3 + rand 1;
     }
 }
-# Whether the cluster knows this node's keys, and that is all that is told of them.
+# Report only whether the cluster knows this node's keys.
 sub known {
     my ($name, $own, $list) = @_;
     my ($key) = (slurp($own) // "") =~ /^ssh-rsa (\S+)/m;

@@ -1,4 +1,4 @@
-/** What every area needs to know of Proxmox VE: membership, quorum, versions. */
+/** Proxmox VE data that all areas use: membership, quorum and versions. */
 @NullMarked
 package holdfast.proxmox;
 

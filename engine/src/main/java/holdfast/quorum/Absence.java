@@ -11,29 +11,28 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A configured member whose vote is missing, and what is known of it: in words for somebody who was woken up, with the
- * next command.
+ * A configured member whose vote is missing, with an explanation and the next command to run.
  *
  * @param name the member
- * @param kind what is known
+ * @param kind what is known about it
  */
 record Absence(String name, Kind kind) {
 
     enum Kind {
-        /** It was asked: corosync does not run there. */
+        /** The member responded, and corosync is not running on it. */
         STOPPED,
-        /** It was asked: corosync runs there and hears nobody of this partition. */
+        /** The member responded, and its corosync sees no member of this partition. */
         CUT_OFF,
-        /** It was asked: it runs, and its corosync could not be asked. */
+        /** The member responded, but its corosync could not be queried. */
         MUTE,
-        /** It runs, and could not be logged in to. */
+        /** The member is up, but the login failed. */
         CLOSED,
-        /** It did not answer: down, or without its network. */
+        /** The member did not respond: it is down or disconnected. */
         SILENT,
         NOT_ASKED
     }
 
-    /** The members that are not in somebody's partition, without those that are to be lost anyway. */
+    /** Returns the members outside a member's partition, except those that are to be taken down anyway. */
     static List<Absence> of(ClusterState cluster, ClusterState.RespondingMember from, Set<Integer> without) {
         List<Absence> absences = new ArrayList<>();
         cluster.names().forEach((id, name) -> {
@@ -64,7 +63,7 @@ record Absence(String name, Kind kind) {
                         Collectors.mapping(Absence::name, Collectors.toList())));
     }
 
-    /** What became of them, as the end of a sentence; empty where nobody is missing. */
+    /** Describes the absent members, as the end of a sentence; empty if none are missing. */
     static Optional<String> words(List<Absence> absences) {
         List<String> words = new ArrayList<>();
         byKind(absences).forEach((kind, members) -> {
@@ -76,11 +75,11 @@ record Absence(String name, Kind kind) {
                         case CUT_OFF ->
                             names
                                     + (one
-                                            ? " runs but is cut off: its guests may still be running"
-                                            : " run but are cut off: their guests may still be running");
-                        case MUTE -> names + (one ? " runs" : " run") + ", and corosync there does not answer";
-                        case CLOSED -> names + (one ? " runs" : " run") + ", and could not be asked";
-                        case SILENT -> names + (one ? " is" : " are") + " away and did not answer";
+                                            ? " is up but isolated: its guests may still be running"
+                                            : " are up but isolated: their guests may still be running");
+                        case MUTE -> names + (one ? " is up" : " are up") + ", but corosync is not responding there";
+                        case CLOSED -> names + (one ? " is up" : " are up") + ", but could not be queried";
+                        case SILENT -> names + (one ? " is" : " are") + " offline and did not respond";
                         case NOT_ASKED -> names + (one ? " is" : " are") + " missing";
                     });
         });
@@ -88,7 +87,7 @@ record Absence(String name, Kind kind) {
     }
 
     /**
-     * What brings them back.
+     * Returns the steps that bring the members back.
      *
      * @param quorate whether the cluster has quorum, without which {@code pvecm delnode} fails
      */
@@ -100,14 +99,14 @@ record Absence(String name, Kind kind) {
                     switch (kind) {
                         case STOPPED -> "on %s: systemctl start corosync".formatted(names);
                         case CUT_OFF ->
-                            "mend the network between them; which links are down, on %s: corosync-cfgtool -s"
+                            "repair the cluster network; to see which links are down, run on %s: corosync-cfgtool -s"
                                     .formatted(names);
                         case MUTE -> "on %s: systemctl status corosync".formatted(names);
                         case CLOSED ->
-                            "why it could not be asked stands beside it; on the console of %s: systemctl status corosync pve-cluster"
+                            "see the error shown for each member; on the console of %s: systemctl status corosync pve-cluster"
                                     .formatted(names);
                         case SILENT, NOT_ASKED ->
-                            "wait for %s in case of a reboot (--wait 15m); otherwise check power, network and console"
+                            "if this is a reboot, wait for %s (--wait 15m); otherwise check power, network and console"
                                     .formatted(names);
                     });
             if (kind == Kind.SILENT || kind == Kind.NOT_ASKED) {

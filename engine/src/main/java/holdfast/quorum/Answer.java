@@ -9,17 +9,17 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Whether a cluster may be touched now.
+ * Whether it is safe to work on a cluster now.
  *
- * @param decision the answer
- * @param reasons why it is not GO, or the arithmetic that makes it GO; never empty
- * @param next what ends a NO-GO, or lets it be told: commands where there are any; empty for a GO
- * @param notes what does not decide, and is worth knowing
- * @param count corosync's count; empty where no member told it
- * @param device the QDevice; empty where none is configured, or that is not known
- * @param members every configured member, and every one that was asked
- * @param forecast what the loss that was asked about would leave; empty for the plain question, or where it is not known
- * @param losses what sits on each member that would be lost
+ * @param decision the decision
+ * @param reasons why it is not GO, or the vote count that makes it GO; never empty
+ * @param next the steps that resolve a NO-GO or an unknown result, as commands if possible; empty for a GO
+ * @param notes information that does not affect the decision
+ * @param count corosync's vote count; empty if no member reported it
+ * @param device the QDevice; empty if none is configured or that is unknown
+ * @param members every configured or queried member
+ * @param forecast the votes left after the planned loss; empty if none is planned or they are unknown
+ * @param losses what runs on each member that would be lost
  */
 public record Answer(
         Decision decision,
@@ -32,39 +32,42 @@ public record Answer(
         Optional<Forecast> forecast,
         List<Loss> losses) {
 
-    /** What to do. */
     public enum Decision {
         GO,
         NO_GO,
-        /** Too few members answered, or not enough: never taken for GO. */
+        /** Too few members responded, or data is missing. Never treated as GO. */
         CANNOT_TELL;
 
-        /** As it is shown. */
+        /** Returns the text to display. */
         public String label() {
             return switch (this) {
                 case GO -> "GO";
                 case NO_GO -> "NO-GO";
-                case CANNOT_TELL -> "CANNOT TELL";
+                case CANNOT_TELL -> "UNKNOWN";
             };
         }
     }
 
     /**
-     * @param quorate whether some partition has quorum
-     * @param present the votes that are there, the QDevice's among them
+     * The vote count.
+     *
+     * @param quorate whether any partition has quorum
+     * @param present the votes present, including the QDevice's
      * @param expected the votes that corosync expects
-     * @param configured the votes of all configured members and of the QDevice
-     * @param needed how many make a quorum
-     * @param margin how many more may go, by the most careful member's count
+     * @param configured the votes of all configured members and the QDevice
+     * @param needed the votes required for quorum
+     * @param margin how many more votes can be lost, by the most conservative member's count
      */
     public record Count(boolean quorate, int present, int expected, int configured, int needed, int margin) {}
 
     /**
-     * @param votes the QDevice's
+     * The state of the QDevice.
+     *
+     * @param votes its votes
      * @param algorithm as configured, such as {@code ffsplit}
      * @param host where qnetd runs
      * @param counting the members that count its votes
-     * @param deaf the present members that do not, each with its client's state where that is known
+     * @param deaf the present members that do not, each with its client's state if known
      */
     public record DeviceView(int votes, String algorithm, String host, List<String> counting, List<String> deaf) {
         public DeviceView {
@@ -76,23 +79,25 @@ public record Answer(
     /**
      * One member's view.
      *
-     * @param name in its cluster; the inventory's where it did not answer
-     * @param node in the inventory; empty where it was not asked
-     * @param view what it sees
-     * @param present whether the cluster's other members see it: empty where nobody knows
+     * @param name its name in the cluster, or in the inventory if it did not respond
+     * @param node its inventory name; empty if it was not queried
+     * @param view what it reported
+     * @param present whether the other members see it; empty if unknown
      */
     public record Member(String name, Optional<String> node, View view, Optional<Boolean> present) {}
 
-    /** What a member answered. */
+    /** What a member reported. */
     public sealed interface View {
         /**
-         * @param quorate its corosync's word
+         * A member that reported a vote count.
+         *
+         * @param quorate whether its corosync reports quorum
          * @param present the votes it sees
          * @param expected the votes it expects
-         * @param ringId changes with each change of membership
-         * @param links how many links reach every other present member; empty where not known
-         * @param configVersion the version of corosync.conf it runs with; empty where not known
-         * @param files what is wrong with its {@code /etc/pve}; empty when nothing is
+         * @param ringId changes with each membership change
+         * @param links how many links reach every other present member; empty if unknown
+         * @param configVersion its running corosync.conf version; empty if unknown
+         * @param files the problem with its {@code /etc/pve}; empty if there is none
          */
         record Told(
                 boolean quorate,
@@ -105,24 +110,24 @@ public record Answer(
                 implements View {}
 
         /**
-         * It was asked and told no count.
+         * A member that was queried but reported no vote count.
          *
-         * @param reached whether it was logged in to, so that only its corosync is silent
+         * @param reached whether the login succeeded, so that only corosync failed to respond
          */
         record Silent(String why, boolean reached) implements View {}
 
-        /** It is a member, but not in the inventory, or left out by the limit. */
+        /** A member that is not in the inventory or is excluded by the limit. */
         record NotAsked() implements View {}
     }
 
     /**
-     * What sits on a member that would be lost.
+     * What runs on a member that would be lost.
      *
      * @param name the member
-     * @param present whether it is there now
-     * @param guests its guests, or why they are not known
-     * @param services its HA resources, or why they are not known
-     * @param fenced whether its watchdog resets it when it stops without a farewell or loses quorum
+     * @param present whether it is present now
+     * @param guests its guests, or why they are unknown
+     * @param services its HA resources, or why they are unknown
+     * @param fenced whether its watchdog resets it after an unclean stop or a loss of quorum
      */
     public record Loss(
             String name,
@@ -132,11 +137,11 @@ public record Answer(
             Reading<Boolean> fenced) {}
 
     /**
-     * The same answer with another word on the same question: a no outranks what cannot be told, and that a yes.
+     * Combines this decision with another: NO-GO overrides unknown, which overrides GO.
      *
-     * @param other what that word is
-     * @param said why
-     * @param steps what ends it; empty for a GO
+     * @param other the other decision
+     * @param said its reasons
+     * @param steps the steps that resolve it; empty for a GO
      */
     public Answer and(Decision other, List<String> said, List<String> steps) {
         Decision both = decision == Decision.NO_GO || other == Decision.NO_GO
@@ -146,14 +151,14 @@ public record Answer(
         why.addAll(other == both ? said : List.of());
         List<String> then = new ArrayList<>(next);
         then.addAll(steps);
-        // What cannot be told is worth knowing beside a no; the arithmetic of a yes is not.
+        // Reasons for an unknown result become notes of a NO-GO; the vote count of a GO is dropped.
         List<String> beside = new ArrayList<>(notes);
         beside.addAll(decision == both || decision == Decision.GO ? List.of() : reasons);
         beside.addAll(other == both || other == Decision.GO ? List.of() : said);
         return new Answer(both, why, then, beside, count, device, members, forecast, losses);
     }
 
-    /** The same answer with more that does not decide. */
+    /** Returns a copy with more notes. */
     public Answer noting(List<String> more) {
         List<String> all = new ArrayList<>(notes);
         all.addAll(more);

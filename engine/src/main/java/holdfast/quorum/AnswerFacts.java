@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What an {@link Answer} shows beside its decision: votes, members, the QDevice, what would be lost.
+ * The details that an {@link Answer} shows with its decision: votes, members, the QDevice and losses.
  *
- * @param cluster as its members see it
- * @param without ids of the members that are about to be lost
+ * @param cluster the cluster as its members see it
+ * @param without the IDs of the members that are about to be lost
  */
 record AnswerFacts(ClusterState cluster, Set<Integer> without) {
 
@@ -34,7 +34,7 @@ record AnswerFacts(ClusterState cluster, Set<Integer> without) {
                 cluster.margin(responder, without));
     }
 
-    /** The QDevice and who counts its votes; empty without one. */
+    /** Returns the QDevice and the members that count its votes; empty if there is none. */
     Optional<Answer.DeviceView> deviceView(Votes votes) {
         return votes.device().map(device -> {
             List<String> counting = new ArrayList<>();
@@ -76,7 +76,7 @@ record AnswerFacts(ClusterState cluster, Set<Integer> without) {
                 });
     }
 
-    /** Every configured member, and every one that was asked. */
+    /** Returns every configured or queried member. */
     List<Answer.Member> members(Optional<ClusterState.RespondingMember> reference) {
         List<Answer.Member> members = new ArrayList<>();
         Set<String> told = new LinkedHashSet<>();
@@ -130,7 +130,7 @@ record AnswerFacts(ClusterState cluster, Set<Integer> without) {
         return fewest.isEmpty() && links.isolated() ? OptionalInt.of(0) : fewest;
     }
 
-    /** What sits on each member that would be lost. */
+    /** Returns what runs on each member that would be lost. */
     List<Answer.Loss> losses(Optional<ClusterState.RespondingMember> reference) {
         Map<Integer, String> names = cluster.names();
         return new TreeSet<>(without)

@@ -14,13 +14,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Whether Ceph can go on without the daemons of members that would be lost, by its own word.
+ * Whether Ceph reports that it can tolerate losing the daemons of the given members.
  *
- * @param decision GO only where Ceph said yes to all of them
- * @param daemons those that would be lost, such as {@code osd.3}; empty where they are not known
- * @param reasons a sentence for each kind of daemon that it says no to, or did not answer for; else one for all
+ * @param decision GO only if Ceph reports that all of them can be stopped
+ * @param daemons those that would be lost, such as {@code osd.3}; empty if unknown
+ * @param reasons one sentence for each daemon type that is unsafe to stop or unknown; otherwise one for all
  * @param next what to do about it; empty for a GO
- * @param notes what does not affect the decision
+ * @param notes information that does not affect the decision
  */
 public record CephLoss(
         Decision decision, List<String> daemons, List<String> reasons, List<String> next, List<String> notes) {
@@ -32,22 +32,24 @@ public record CephLoss(
         notes = List.copyOf(notes);
     }
 
-    /** Ceph could not even be asked. */
+    /** Returns the result for a Ceph cluster that could not be queried. */
     public static CephLoss unknown(String asked, String why) {
         return new CephLoss(
                 Decision.CANNOT_TELL,
                 List.of(),
-                List.of("Ceph did not tell whether it can go on without them: " + why),
+                List.of("could not determine whether Ceph can tolerate losing these nodes: " + why),
                 List.of("on %s: ceph -s".formatted(asked)),
                 List.of());
     }
 
     /**
-     * @param asked the member that Ceph was asked on
+     * Evaluates Ceph's responses.
+     *
+     * @param asked the member on which Ceph was queried
      * @param listed the daemons that would be lost, as Ceph lists them
-     * @param down the daemons of other members that are stopped or cannot be relied on; Ceph was asked about them too
-     * @param running the daemons that were seen to run there
-     * @param words Ceph's answer for each type of them
+     * @param down the stopped or unreliable daemons of other members, which were included in the query
+     * @param running the daemons found running on the members that would be lost
+     * @param words Ceph's response for each daemon type
      * @param status Ceph's health and pools
      */
     public static CephLoss of(
@@ -71,7 +73,7 @@ public record CephLoss(
                     .names());
             switch (word) {
                 case Reading.Unknown<CephDaemons.Word>(var why) -> {
-                    unknown.add("Ceph did not tell whether it can go on without %s: %s".formatted(names, why));
+                    unknown.add("could not determine whether Ceph can tolerate losing %s: %s".formatted(names, why));
                     next.add("on %s: ceph -s".formatted(asked));
                 }
                 case Reading.Known<CephDaemons.Word>(var known) -> {
@@ -85,7 +87,7 @@ public record CephLoss(
                                                         pool.name(), names + (names.contains(",") ? " are" : " is"))));
                         continue;
                     }
-                    against.add("Ceph cannot go on without %s: %s".formatted(names, known.said()));
+                    against.add("Ceph cannot tolerate losing %s: %s".formatted(names, known.said()));
                     List<String> others = down.matching(name -> name.startsWith(type.word() + "."))
                             .names();
                     if (!others.isEmpty()) {
@@ -109,16 +111,17 @@ public record CephLoss(
                 }
             }
         }
-        // A host that Ceph knows under another name: its daemons were not asked about.
+        // If Ceph knows a host under another name, its daemons were not included in the query.
         Set<String> strangers = new TreeSet<>(running);
         strangers.removeAll(Set.copyOf(listed.names()));
         if (!strangers.isEmpty()) {
-            unknown.add("%s %s there, and Ceph does not list %s there, so it was not asked about %s"
-                    .formatted(
-                            QuorumAssessment.listed(List.copyOf(strangers)),
-                            Plural.of(strangers.size(), "runs", "run"),
-                            Plural.of(strangers.size(), "it", "them"),
-                            Plural.of(strangers.size(), "it", "them")));
+            unknown.add(
+                    "%s %s on the nodes to take down, but Ceph does not list %s there, so the check did not cover %s"
+                            .formatted(
+                                    QuorumAssessment.listed(List.copyOf(strangers)),
+                                    Plural.of(strangers.size(), "runs", "run"),
+                                    Plural.of(strangers.size(), "it", "them"),
+                                    Plural.of(strangers.size(), "it", "them")));
             next.add("on %s: ceph node ls".formatted(asked));
         }
         if (against.isEmpty() && unknown.isEmpty()) {
@@ -127,7 +130,7 @@ public record CephLoss(
                     listed.names(),
                     listed.names().isEmpty()
                             ? List.of()
-                            : List.of("Ceph can go on without %s".formatted(QuorumAssessment.listed(listed.names()))),
+                            : List.of("Ceph can tolerate losing %s".formatted(QuorumAssessment.listed(listed.names()))),
                     List.of(),
                     notes);
         }

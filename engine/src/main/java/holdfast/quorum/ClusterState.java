@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** One cluster as all of its members that were asked see it. What it is asked for again and again is found out once. */
+/** A cluster as seen by all of its queried members. Frequently used values are computed once. */
 public final class ClusterState {
 
     private final List<MemberView> asked;
@@ -36,11 +36,13 @@ public final class ClusterState {
     private final Map<String, Set<String>> addresses;
 
     /**
-     * @param node its name in the inventory
-     * @param name its name in the cluster; empty where neither its answer nor its address told it
-     * @param state what it said, or why it said nothing
-     * @param silence how far anybody got who asked it in vain
-     * @param aliases what else the inventory calls the same machine
+     * One queried member.
+     *
+     * @param node its inventory name
+     * @param name its name in the cluster; empty if neither its response nor its address identifies it
+     * @param state its response, or why there is none
+     * @param silence how the query failed
+     * @param aliases other inventory names of the same machine
      */
     public record MemberView(
             String node, Optional<String> name, Reading<MemberState> state, Silence silence, List<String> aliases) {
@@ -49,7 +51,7 @@ public final class ClusterState {
             aliases = List.copyOf(aliases);
         }
 
-        /** One that is known by its answer. */
+        /** Creates a view of a member that is identified by its response. */
         public MemberView(String node, Reading<MemberState> state) {
             this(
                     node,
@@ -61,48 +63,48 @@ public final class ClusterState {
                     List.of());
         }
 
-        /** The same with what else the inventory calls it. */
+        /** Returns a copy with these aliases. */
         public MemberView alsoCalled(List<String> others) {
             return new MemberView(node, name, state, silence, others);
         }
 
-        /** Whether the inventory calls it so. */
+        /** Whether this is the member's inventory name or an alias. */
         public boolean isCalled(String wanted) {
             return node.equals(wanted) || aliases.contains(wanted);
         }
     }
 
-    /** How a member is silent. */
+    /** How the query of a member failed. */
     public enum Silence {
-        /** Nothing there answers. */
+        /** The host did not respond. */
         UNREACHED,
-        /** It runs, and let nobody in or told nothing. */
+        /** The host is up, but rejected the login or returned nothing. */
         CLOSED,
         /**
-         * Its sshd took the connection and then let the login wait for ever: on Proxmox VE root's does with a hung
-         * {@code /etc/pve}, where root's authorized_keys lies.
+         * sshd accepted the connection, but the login hung. On Proxmox VE this happens to root when {@code /etc/pve},
+         * which contains root's authorized_keys, hangs.
          */
         LOGIN_HANGS
     }
 
     /**
-     * A node that answered and takes itself for a member, and that the others do not list: it was removed with
-     * {@code pvecm delnode} and still runs.
+     * A node that considers itself a member but that the others do not list: it was removed with {@code pvecm delnode}
+     * and is still running.
      *
-     * @param node in the inventory
-     * @param name its own
-     * @param version of the corosync.conf that does not list it
+     * @param node its inventory name
+     * @param name its own name
+     * @param version the version of the corosync.conf that does not list it
      */
     public record Former(String node, String name, long version) {
 
-        /** What it is, and what to do about it. */
+        /** Describes the problem and what to do about it. */
         public String words() {
-            return "%s is no member of this cluster: its corosync.conf (version %d) does not list it. It was removed and still runs: switch it off, install it anew, or take it out of the inventory"
+            return "%s is not a member of this cluster: the cluster's corosync.conf (version %d) does not list it. The node was removed but is still running: shut it down, reinstall it, or remove it from the inventory"
                     .formatted(node, version);
         }
     }
 
-    /** A member whose corosync told its count. */
+    /** A member whose corosync reported a vote count. */
     public record RespondingMember(String node, MemberState state, Quorum count) {
 
         /** The node ids that it sees in its partition. */
@@ -112,21 +114,21 @@ public final class ClusterState {
             return ids;
         }
 
-        /** The configuration where it is, as its corosync runs; its own file where that is not known. */
+        /** Returns the member's running configuration, or its file if that is unknown. */
         public Optional<CorosyncConf> conf() {
             return state.settings() instanceof Reading.Known<RunningCorosync.Settings>(var settings)
                     ? Optional.of(settings.conf())
                     : state.membership().corosync();
         }
 
-        /** The votes that are configured where it is. */
+        /** Returns the votes in the member's configuration. */
         public OptionalInt configured() {
             return conf().map(conf -> OptionalInt.of(conf.votes())).orElseGet(OptionalInt::empty);
         }
 
         /**
-         * The fewest votes that corosync expects unless somebody lowers it. The QDevice's are not among them: after a
-         * start it expects the members' alone, until so many are there at once (votequorum_readconfig,
+         * Returns the fewest votes that corosync expects unless they were lowered manually. Excludes the QDevice: after
+         * a start, corosync expects only the members' votes until more are present at once (votequorum_readconfig,
          * recalculate_quorum).
          */
         private OptionalInt leastExpected() {
@@ -146,7 +148,10 @@ public final class ClusterState {
                     .toList();
         }
 
-        /** Whether a QDevice with votes is configured and this member does not get them: each counts for itself. */
+        /**
+         * Whether a QDevice with votes is configured but this member does not receive them; each member counts
+         * separately.
+         */
         public boolean lacksDevice() {
             return conf().flatMap(CorosyncConf::device)
                             .filter(device -> device.votes() > 0)
@@ -154,13 +159,13 @@ public final class ClusterState {
                     && count.members().stream().noneMatch(row -> row.id() == 0 && row.votes() > 0);
         }
 
-        /** The votes that should be there: as many as are configured, or as corosync expects if that is more. */
+        /** Returns the configured votes, or the expected votes if that is more. */
         public int wanted() {
             return Math.max(configured().orElse(0), count.expected());
         }
     }
 
-    /** A member that has nothing to say of quorum, and why. */
+    /** A member that reported no quorum state, and why. */
     public record Silent(String node, String why) {}
 
     /** Members that see the same membership. */
@@ -184,7 +189,7 @@ public final class ClusterState {
             Reading<Optional<Copy>> local,
             Reading<Optional<Copy>> shared) {}
 
-    /** A file, understood, and its text. */
+    /** A parsed file and its text. */
     public record Copy(CorosyncConf conf, String text) {
 
         private boolean sameAs(Copy other) {
@@ -193,21 +198,25 @@ public final class ClusterState {
     }
 
     /**
-     * A way between two members that is down on one link.
+     * A connection between two members that is down on one link.
      *
-     * @param from the member that says so
-     * @param to the member that it does not reach
+     * @param from the member that reports it
+     * @param to the member that it cannot reach
      * @param link 0 to 7
      */
     public record DeadLink(String from, String to, int link) {
 
-        /** Both members, in the same order whichever of them says so. */
+        /** Returns both members in sorted order. */
         public String between() {
             return from.compareTo(to) < 0 ? from + " and " + to : to + " and " + from;
         }
     }
 
-    /** @param asked in inventory order; those that did not answer, too */
+    /**
+     * Creates the cluster state.
+     *
+     * @param asked the queried members in inventory order, including unreachable ones
+     */
     public ClusterState(List<MemberView> asked) {
         this.former = List.copyOf(FormerMembers.among(asked));
         this.asked = asked.stream()
@@ -219,17 +228,17 @@ public final class ClusterState {
         this.addresses = Collections.unmodifiableMap(addresses(states));
     }
 
-    /** The members that were asked, in inventory order; those that did not answer, too. */
+    /** Returns the queried members in inventory order, including unreachable ones. */
     public List<MemberView> asked() {
         return asked;
     }
 
-    /** The nodes that were removed from the cluster and still run; what they say does not count. */
+    /** Returns the nodes that were removed from the cluster but still run; their responses are ignored. */
     public List<Former> former() {
         return former;
     }
 
-    /** The members whose corosync told its count. */
+    /** Returns the members whose corosync reported a vote count. */
     public List<RespondingMember> responding() {
         return responding;
     }
@@ -245,7 +254,7 @@ public final class ClusterState {
         return responding;
     }
 
-    /** The members that were asked and whose corosync told nothing. */
+    /** Returns the queried members that reported no vote count. */
     public List<Silent> silent() {
         List<Silent> silent = new ArrayList<>();
         for (MemberView view : asked) {
@@ -261,7 +270,7 @@ public final class ClusterState {
         return silent;
     }
 
-    /** The member whose word counts for the cluster: a quorate one before others, the bigger partition first. */
+    /** Returns the member that represents the cluster, preferring quorate members and then larger partitions. */
     public Optional<RespondingMember> referenceMember() {
         return referenceMember(responding);
     }
@@ -271,18 +280,18 @@ public final class ClusterState {
                         (RespondingMember responder) -> responder.count().quorate() ? 1 : 0)
                 .thenComparingInt(responder -> responder.count().total())
                 .thenComparingInt(responder -> responder.state().settings() instanceof Reading.Known<?> ? 1 : 0);
-        // The first of several equals.
+        // On a tie, use the first.
         return responding.stream().reduce((best, next) -> weight.compare(next, best) > 0 ? next : best);
     }
 
     /**
-     * The votes of the reference's partition, as the member counts that needs the most of them: members that came back
-     * after a change by hand may need more than the others until the next change of membership.
+     * Returns the votes of the reference member's partition, as counted by the member that needs the most. Members that
+     * rejoined after a manual change may need more than the others until the next membership change.
      */
     public Reading<Votes> votes() {
         return referenceMember()
                 .<Reading<RespondingMember>>map(Reading::known)
-                .orElseGet(() -> Reading.unknown("no member told corosync's count"))
+                .orElseGet(() -> Reading.unknown("no member reported a corosync vote count"))
                 .then(responder -> {
                     List<Quorum> counts = responding().stream()
                             .map(RespondingMember::count)
@@ -302,7 +311,7 @@ public final class ClusterState {
                 });
     }
 
-    /** The partitions among the members that answered; one in a healthy cluster. */
+    /** Returns the partitions among the responding members; a healthy cluster has one. */
     public List<Partition> partitions() {
         Map<String, List<RespondingMember>> byMembership = new LinkedHashMap<>();
         for (RespondingMember responder : responding()) {
@@ -316,7 +325,7 @@ public final class ClusterState {
                 .toList();
     }
 
-    /** What the members of a partition see, in words. */
+    /** Describes what the members of a partition see. */
     public String words(Partition partition) {
         return "%s %s %s (ring %s)"
                 .formatted(
@@ -328,19 +337,19 @@ public final class ClusterState {
                         partition.ringId());
     }
 
-    /** The members whose corosync expects fewer votes than it would by itself: somebody told it to. */
+    /** Returns the members whose expected votes were lowered manually. */
     public List<RespondingMember> lowered() {
         return responding().stream()
                 .filter(responder -> responder.leastExpected().isPresent()
                         && responder.count().expected()
                                 < responder.leastExpected().getAsInt())
-                // last_man_standing and allow_downscale lower it by themselves, and raise it again.
+                // last_man_standing and allow_downscale lower and raise the expected votes automatically.
                 .filter(responder -> !responder.count().flags().contains("LastManStanding")
                         && !responder.count().flags().contains("AllowDownscale"))
                 .toList();
     }
 
-    /** Every configured member's name by id, as those who answered know them. */
+    /** Returns the name of every configured member by ID, according to the responding members. */
     public Map<Integer, String> names() {
         return names;
     }
@@ -382,7 +391,7 @@ public final class ClusterState {
         return addresses;
     }
 
-    /** The member with that id, where it was asked. */
+    /** Returns the member with this ID, if it was queried. */
     public Optional<MemberView> asked(int id) {
         String name = names().getOrDefault(id, "");
         return asked.stream()
@@ -391,8 +400,8 @@ public final class ClusterState {
     }
 
     /**
-     * The id of the member of that name, its own or the inventory's, with a domain or without, or of that address; the
-     * inventory's name outranks.
+     * Returns the ID of the member with this node name, inventory name (with or without a domain) or address. The
+     * inventory name takes precedence.
      */
     public OptionalInt idOf(String name) {
         String own = asked.stream()
@@ -411,7 +420,7 @@ public final class ClusterState {
                 member -> addresses
                         .getOrDefault(member.toLowerCase(Locale.ROOT), Set.of())
                         .contains(own));
-        // The first label of an address is no name.
+        // The first octet of an address is not a name.
         return byAddress.isPresent() || own.matches("[0-9.]+")
                 ? byAddress
                 : only(names, member -> member.equalsIgnoreCase(own.replaceFirst("\\..*", "")));
@@ -425,7 +434,7 @@ public final class ClusterState {
         return ids.length == 1 ? OptionalInt.of(ids[0]) : OptionalInt.empty();
     }
 
-    /** What each member that answered has for a corosync.conf. */
+    /** Returns the corosync.conf of each responding member. */
     public List<ConfigView> configs() {
         List<ConfigView> views = new ArrayList<>();
         for (MemberView view : asked) {
@@ -452,10 +461,10 @@ public final class ClusterState {
     }
 
     /**
-     * Where members run with, or would come back with, different configurations: a sentence for each. Empty when what
-     * could be read agrees.
+     * Describes each difference between the members' running or stored configurations. Empty if all readable ones
+     * agree.
      *
-     * @param without ids of members that are left out
+     * @param without the IDs of members to ignore
      */
     public List<String> divergences(Set<Integer> without) {
         List<ConfigView> views = configs().stream()
@@ -470,7 +479,7 @@ public final class ClusterState {
             }
         });
         if (running.size() > 1) {
-            sentences.add("corosync runs with different versions of its configuration: "
+            sentences.add("members are running different corosync configuration versions: "
                     + running.entrySet().stream()
                             .map(entry -> "%s with %d".formatted(String.join(", ", entry.getValue()), entry.getKey()))
                             .collect(Collectors.joining("; ")));
@@ -483,12 +492,12 @@ public final class ClusterState {
                         .add(view.node()));
             }
         });
-        // Whatever was said already explains it.
+        // Report this only if no earlier message explains it.
         if (sentences.isEmpty() && texts.size() > 1) {
-            sentences.add("the members' /etc/corosync/corosync.conf differ: "
+            sentences.add("/etc/corosync/corosync.conf differs between members: "
                     + texts.values().stream()
                             .map(nodes -> String.join(", ", nodes))
-                            .collect(Collectors.joining(" against ")));
+                            .collect(Collectors.joining(" vs. ")));
         }
         return sentences;
     }
@@ -502,19 +511,19 @@ public final class ClusterState {
         }
         if (read.get().isEmpty()) {
             return running.map(conf ->
-                    "corosync runs with version %d of its configuration, and /etc/corosync/corosync.conf does not exist: it would not come back"
+                    "corosync is running configuration version %d, but /etc/corosync/corosync.conf does not exist: corosync would fail to restart"
                             .formatted(conf.configVersion()));
         }
         Copy local = read.get().get();
         if (running.isPresent() && running.get().configVersion() != local.conf().configVersion()) {
             return Optional.of(
-                    "corosync runs with version %d of its configuration, /etc/corosync/corosync.conf is version %d: it would come back with another one"
+                    "corosync is running configuration version %d, but /etc/corosync/corosync.conf is version %d: a restart would load a different configuration"
                             .formatted(
                                     running.get().configVersion(), local.conf().configVersion()));
         }
         if (running.isPresent() && !running.get().equals(local.conf())) {
             return Optional.of(
-                    "/etc/corosync/corosync.conf is version %d, which corosync runs with, and says something else: it was edited without a new version, or has what only a restart loads"
+                    "/etc/corosync/corosync.conf differs from the running configuration, although both are version %d: it was edited without incrementing the version, or has settings that require a restart"
                             .formatted(local.conf().configVersion()));
         }
         if (sharedRead.isPresent() && sharedRead.get().isEmpty()) {
@@ -524,7 +533,7 @@ public final class ClusterState {
                 .flatMap(shared -> shared)
                 .filter(shared -> !shared.sameAs(local))
                 .map(shared ->
-                        "/etc/corosync/corosync.conf (version %d) differs from /etc/pve/corosync.conf (version %d): it would come back with another configuration"
+                        "/etc/corosync/corosync.conf (version %d) differs from /etc/pve/corosync.conf (version %d): a restart would load a different configuration"
                                 .formatted(
                                         local.conf().configVersion(),
                                         shared.conf().configVersion()));
@@ -535,10 +544,10 @@ public final class ClusterState {
     }
 
     /**
-     * How many more votes may go by the count of the most careful member: of those that are quorate if this one is,
-     * else of those that are not.
+     * Returns how many more votes can be lost, by the most conservative count among the members with the same quorum
+     * state as this one.
      *
-     * @param without ids of members whose word does not count
+     * @param without the IDs of members to ignore
      */
     public int margin(RespondingMember responder, Set<Integer> without) {
         return responding().stream()
@@ -557,7 +566,8 @@ public final class ClusterState {
     }
 
     /**
-     * Whether enough members have spoken that nobody needs to wait for the others: all that corosync counts in.
+     * Whether every member that corosync counts as present has responded, so that there is no need to wait for the
+     * others.
      */
     public boolean heard() {
         Set<Integer> spoken = new TreeSet<>();
@@ -569,7 +579,7 @@ public final class ClusterState {
         return !spoken.isEmpty() && spoken.containsAll(seen);
     }
 
-    /** The names of the configured members that nobody who answered sees: down, or a partition of their own. */
+    /** Returns the configured members that no responding member sees: they are down or in a separate partition. */
     public List<String> unseen() {
         Set<Integer> seen = new TreeSet<>();
         responding().forEach(responder -> seen.addAll(responder.sees()));
@@ -591,7 +601,7 @@ public final class ClusterState {
         return states;
     }
 
-    /** The members whose links reach none of the others, although there are others: cut off, or left alone. */
+    /** Returns the members whose links reach none of the other members. */
     public List<RespondingMember> isolated() {
         return responding.stream()
                 .filter(responder -> responder.state().corosync().then(RunningCorosync::links)
@@ -600,7 +610,7 @@ public final class ClusterState {
                 .toList();
     }
 
-    /** The links that members report down, towards members that are there: counted in by corosync, or heard here. */
+    /** Returns the links reported down to members that are up: counted by corosync, or responding to this run. */
     public List<DeadLink> deadLinks() {
         Map<Integer, String> names = names();
         List<DeadLink> dead = new ArrayList<>();
@@ -621,19 +631,19 @@ public final class ClusterState {
         return dead;
     }
 
-    /** The guests of the whole cluster, as the first member that can tell has them. */
+    /** Returns all guests of the cluster, from the first member that can report them. */
     public Reading<List<Guest>> guests() {
         return first(files -> files.guests());
     }
 
-    /** The HA stack's word, as the first member that can tell has it. */
+    /** Returns the HA state, from the first member that can report it. */
     public Reading<HighAvailability> highAvailability() {
         return first(files -> files.highAvailability());
     }
 
-    /** A quorate member's files are the cluster's; those of a member that was cut off are old. */
+    /** Prefers quorate members: the files of an isolated member are stale. */
     private <T> Reading<T> first(java.util.function.Function<ClusterFiles, Reading<T>> part) {
-        Reading<T> last = Reading.unknown("no member could be asked");
+        Reading<T> last = Reading.unknown("no member could be queried");
         List<MemberState> order = new ArrayList<>();
         referenceMember().ifPresent(responder -> order.add(responder.state()));
         responding().stream()

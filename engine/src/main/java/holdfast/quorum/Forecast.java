@@ -1,12 +1,12 @@
 package holdfast.quorum;
 
 /**
- * What a loss would leave.
+ * The quorum state after a loss.
  *
- * @param quorate whether all that are left keep quorum
- * @param votes the votes that would surely be left
- * @param needed the votes that would be needed then
- * @param because the arithmetic, in one sentence
- * @param oneByOne whether it would survive if they went one after the other, although it would not at once
+ * @param quorate whether all remaining members keep quorum
+ * @param votes the votes that are certain to remain
+ * @param needed the votes that would then be required
+ * @param because the calculation, in one sentence
+ * @param oneByOne whether quorum would survive losing the members one at a time, although not all at once
  */
 public record Forecast(boolean quorate, int votes, int needed, String because, boolean oneByOne) {}

@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Who was removed from a cluster and does not know it, or does not care: {@code pvecm delnode} takes a node out of the
- * members' corosync.conf, and the node itself runs on with the old one until somebody switches it off.
+ * Finds nodes that were removed from a cluster but still run. {@code pvecm delnode} removes a node from the members'
+ * corosync.conf, while the node itself keeps the old one until it is shut down.
  */
 final class FormerMembers {
 
     private FormerMembers() {}
 
-    /** The nodes among those asked that the cluster's own configuration does not list. */
+    /** Returns the queried nodes that the cluster's configuration does not list. */
     static List<Former> among(List<MemberView> asked) {
         Optional<RespondingMember> quorate = ClusterState.referenceMember(ClusterState.responding(asked))
                 .filter(responder -> responder.count().quorate());
@@ -40,11 +40,11 @@ final class FormerMembers {
         long answered = asked.stream()
                 .filter(view -> view.state() instanceof Reading.Known<MemberState>)
                 .count();
-        // Somebody has to be a member: a node that is asked alone speaks for itself.
+        // At least one node must be a member: a node that is queried alone is trusted.
         return former.size() == answered ? List.of() : former;
     }
 
-    /** Without quorum nobody's word is the cluster's: then the configuration that most have counts, the newest of equals. */
+    /** Without quorum no member is authoritative, so the most common configuration is used; the newest on a tie. */
     private static Optional<CorosyncConf> shared(List<MemberView> asked) {
         Map<CorosyncConf, Integer> holders = new HashMap<>();
         for (MemberView view : asked) {
@@ -62,7 +62,7 @@ final class FormerMembers {
                         .getKey());
     }
 
-    /** One that has just been added has the new configuration before the others load it. */
+    /** A node that has just joined has the new configuration before the others load it. */
     private static boolean newer(MemberState state, CorosyncConf valid) {
         return state.membership()
                 .corosync()
@@ -83,7 +83,7 @@ final class FormerMembers {
                         node.name().equalsIgnoreCase(state.name()) || (id.isPresent() && node.id() == id.getAsInt()))
                 .flatMap(node -> node.addresses().stream())
                 .toList();
-        // Where members have no names, only an address can tell, and it takes the node's own configuration for that.
+        // Members without names can only be identified by address, which requires the node's own configuration.
         boolean nameless =
                 conf.nodes().stream().anyMatch(node -> node.addresses().contains(node.name()));
         return conf.nodes().isEmpty()
@@ -93,7 +93,7 @@ final class FormerMembers {
                                 || node.addresses().stream().anyMatch(own::contains));
     }
 
-    /** One that left the list and still takes part is there until the next change of membership. */
+    /** A node that was removed from the list still participates until the next membership change. */
     private static boolean sees(RespondingMember quorate, MemberState state) {
         return state.count() instanceof Reading.Known<holdfast.proxmox.Quorum>(var count)
                 && count.ringId().equals(quorate.count().ringId());

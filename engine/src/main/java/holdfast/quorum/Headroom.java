@@ -20,16 +20,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Whether the guests that run on members that would be lost could run on the others: by their disks, bridges, devices,
- * HA's rules and the memory that is free. The largest is placed first, each where it leaves the least room.
+ * Whether the guests of the members that would be lost could run on the others, considering disks, bridges, devices, HA
+ * rules and free memory. Places the largest guest first, each on the member where it fits most tightly.
  *
- * @param decision NO-GO where one at least could not start elsewhere
- * @param guests those that run there now
- * @param needed the memory that they may take, in bytes, without those that have no place for another reason
- * @param available the memory that the others have free, in bytes
- * @param stranded the guests without a place, each with what keeps it
- * @param reasons a sentence for each kind of obstacle, or the arithmetic where all have a place; empty without guests
- * @param steps what removes an obstacle without shutting a guest down
+ * @param decision NO-GO if at least one guest could not start elsewhere
+ * @param guests the guests now running on those members
+ * @param needed their maximum memory in bytes, excluding guests that cannot move for another reason
+ * @param available the free memory of the other members, in bytes
+ * @param stranded the guests that cannot be placed, each with the obstacle
+ * @param reasons one sentence per kind of obstacle, or the memory totals if all fit; empty without guests
+ * @param steps how to remove an obstacle without shutting down a guest
  */
 public record Headroom(
         Decision decision,
@@ -40,7 +40,7 @@ public record Headroom(
         List<String> reasons,
         List<String> steps) {
 
-    /** What lets a question be answered with GO that counts the guests. */
+    /** Returns the steps needed to get a GO when guests are taken into account. */
     public List<String> next() {
         return switch (decision) {
             case GO -> List.of();
@@ -48,9 +48,9 @@ public record Headroom(
                 Stream.concat(
                                 steps.stream(),
                                 Stream.of(
-                                        "shut these guests down yourself, or move their disks or them, then ask without --guests"))
+                                        "shut down or migrate these guests, or move their disks, then run the command without --guests"))
                         .toList();
-            case CANNOT_TELL -> List.of("look after its guests yourself, then ask without --guests");
+            case CANNOT_TELL -> List.of("check the guests manually, then run the command without --guests");
         };
     }
 
@@ -66,9 +66,11 @@ public record Headroom(
     }
 
     /**
-     * @param lost what the members carry that would be lost, by name
-     * @param others the same of those that stay, as far as they are there
-     * @param excluded those of the others that take no guests, each with the reason
+     * Places the guests.
+     *
+     * @param lost the load of each member that would be lost, by name
+     * @param others the load of each remaining member that is present
+     * @param excluded the remaining members that accept no guests, each with the reason
      */
     public static Headroom of(
             Map<String, Reading<MemberLoad>> lost,
@@ -78,8 +80,8 @@ public record Headroom(
         List<GuestConfig> guests = new ArrayList<>();
         for (Map.Entry<String, Reading<MemberLoad>> member : new TreeMap<>(lost).entrySet()) {
             if (member.getValue() instanceof Reading.Unknown<MemberLoad>) {
-                // Why stands beside the member already.
-                return unknown(from, member.getKey() + " did not tell which run there");
+                // The error is already shown with the member.
+                return unknown(from, member.getKey() + " did not report its running guests");
             }
             switch (member.getValue().then(MemberLoad::guests)) {
                 case Reading.Unknown<List<GuestConfig>>(var why) -> {
@@ -116,7 +118,8 @@ public record Headroom(
         }
         List<String> exclusions = new TreeMap<>(excluded)
                 .entrySet().stream()
-                        .map(member -> "%s takes no guests: it is %s".formatted(member.getKey(), member.getValue()))
+                        .map(member ->
+                                "%s cannot accept guests: it is %s".formatted(member.getKey(), member.getValue()))
                         .toList();
         if (placement.isEmpty() && silent.isEmpty() && !exclusions.isEmpty()) {
             Map<String, String> stranded = new TreeMap<>();
@@ -125,14 +128,17 @@ public record Headroom(
         }
         if (placement.isEmpty()) {
             return unknown(
-                    from, others.isEmpty() ? "no other member answered" : "the others did not tell what is free");
+                    from,
+                    others.isEmpty()
+                            ? "no other member responded"
+                            : "the other members did not report their free capacity");
         }
         Headroom found = new Packing(placement.get(), rooms).place(from, guests, exclusions);
-        // A member that did not tell may have the room that the others lack.
+        // A member with unknown capacity may have the room that the others lack.
         return found.decision() == Decision.NO_GO && !silent.isEmpty()
                 ? unknown(
                         from,
-                        "%s did not tell what is free, and without that: %s"
+                        "%s did not report free capacity; on the remaining members: %s"
                                 .formatted(String.join(", ", silent), String.join("; ", found.reasons())))
                 : found;
     }
@@ -144,11 +150,11 @@ public record Headroom(
                 0,
                 0,
                 Map.of(),
-                List.of("whether the guests of %s could run elsewhere is not known: %s".formatted(from, why)),
+                List.of("could not determine whether the guests on %s can run elsewhere: %s".formatted(from, why)),
                 List.of());
     }
 
-    /** What a member has left while guests are placed on it. */
+    /** A member's remaining capacity while guests are placed on it. */
     private static final class Room {
         private final MemberLoad load;
         private final Set<String> guests;
@@ -202,7 +208,7 @@ public record Headroom(
                                 () -> stranded.put(guest.id(), MEMORY));
             }
             List<String> reasons = new ArrayList<>();
-            String sum = "%s of %s %s %s, and the others have %s free"
+            String sum = "%s on %s %s %s, and the other members have %s free"
                     .formatted(
                             Plural.count(movable, "guest"),
                             from,
@@ -216,11 +222,11 @@ public record Headroom(
                 String names = QuorumAssessment.listed(ids);
                 reasons.add(
                         why.equals(MEMORY)
-                                ? "%s: no room for %s".formatted(sum, names)
+                                ? "%s: not enough memory for %s".formatted(sum, names)
                                 : "no other member has %s for %s".formatted(why, names));
             });
             if (stranded.containsValue(MEMORY) && least < needed) {
-                reasons.add("pressed down by ballooning they need %s".formatted(gibibytes(least)));
+                reasons.add("with ballooning, the guests need at least %s".formatted(gibibytes(least)));
             }
             if (stranded.isEmpty()) {
                 reasons.add(sum);
@@ -254,7 +260,7 @@ public record Headroom(
             return "the ISO image in " + storage;
         }
 
-        /** What a guest needs and a member lacks, memory apart. */
+        /** Returns a requirement of the guest, other than memory, that the member does not meet. */
         private Optional<String> obstacle(GuestConfig guest, String node, Room room) {
             Map<String, Boolean> wants = new LinkedHashMap<>();
             new java.util.TreeSet<>(guest.storages())
@@ -269,14 +275,14 @@ public record Headroom(
             new java.util.TreeSet<>(guest.devices()).forEach(device -> wants.put("the device " + device, false));
             new java.util.TreeSet<>(guest.mappings())
                     .forEach(mapping -> wants.put("the mapping " + mapping, placement.hasMapping(node, mapping)));
-            wants.put("a place by HA's rules", placement.allows(node, guest.id()) && bound(guest, room));
+            wants.put("a placement that the HA rules allow", placement.allows(node, guest.id()) && bound(guest, room));
             return wants.entrySet().stream()
                     .filter(want -> !want.getValue())
                     .map(Map.Entry::getKey)
                     .findFirst();
         }
 
-        /** Whether HA's rules about running together or apart let it run beside those that are there. */
+        /** Whether the HA resource affinity rules allow the guest to run with the member's guests. */
         private boolean bound(GuestConfig guest, Room room) {
             return placement.bonds().stream()
                     .filter(bond -> bond.resources().contains(guest.id()))
@@ -288,7 +294,7 @@ public record Headroom(
         }
     }
 
-    /** Whole GiB where there are many. */
+    /** Formats a size in GiB, without decimals from 10 GiB. */
     private static String gibibytes(long bytes) {
         return bytes >= 10 * GIB
                 ? "%d GiB".formatted(Math.round((double) bytes / GIB))

@@ -17,13 +17,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * All that one member says of its cluster.
+ * Everything that one member reports about its cluster.
  *
- * @param membership its own corosync.conf, and pmxcfs's view
- * @param count corosync's count, or why there is none
- * @param corosync what its corosync runs with, or why that is not known
- * @param files what {@code /etc/pve} says, or why it does not answer
- * @param clock its clock against the controller's
+ * @param membership its corosync.conf and pmxcfs's view
+ * @param count corosync's vote count, or why there is none
+ * @param corosync the running corosync state, or why it is unknown
+ * @param files the data from {@code /etc/pve}, or why it could not be read
+ * @param clock its clock offset from the controller
  * @param system whether it is up, booting or shutting down
  */
 public record MemberState(
@@ -34,7 +34,7 @@ public record MemberState(
         Reading<ClockOffset> clock,
         Reading<SystemState> system) {
 
-    /** Each part on its own: a hung {@code /etc/pve} or a dead corosync hides nothing of the others. */
+    /** Reads each part separately, so that a hung {@code /etc/pve} or a stopped corosync does not hide the others. */
     public static final Probe<MemberState> PROBE = Probe.both(
             Probe.both(Membership.PROBE, Probe.attempt(Quorum.PROBE), Map::entry),
             Probe.both(
@@ -55,28 +55,31 @@ public record MemberState(
         return membership.nodeName();
     }
 
-    /** Whether it is a member of a cluster: a corosync that counts votes is in one, whatever became of its files. */
+    /**
+     * Whether the node is a cluster member: a corosync that counts votes is in a cluster, even if its files are
+     * missing.
+     */
     public boolean clustered() {
         return membership.clustered() || count instanceof Reading.Known<Quorum>;
     }
 
-    /** What its corosync runs with. */
+    /** Returns the running corosync settings. */
     public Reading<RunningCorosync.Settings> settings() {
         return corosync.then(RunningCorosync::settings);
     }
 
     /**
-     * Why its {@code /etc/pve} cannot be written although corosync has quorum; empty when it can, as far as pmxcfs
-     * says. It follows corosync by some seconds.
+     * Returns why {@code /etc/pve} is not writable although corosync has quorum; empty if pmxcfs reports it as
+     * writable. pmxcfs lags corosync by a few seconds.
      */
     public Optional<String> filesTrouble() {
         return switch (membership.members()) {
             case Reading.Unknown<Membership.Members>(var why) ->
-                Optional.of("/etc/pve does not answer (%s)".formatted(why));
+                Optional.of("/etc/pve is not responding (%s)".formatted(why));
             case Reading.Known<Membership.Members>(var members) ->
                 members.quorate()
                         ? Optional.empty()
-                        : Optional.of("/etc/pve is read-only: pmxcfs does not see the quorum that corosync has");
+                        : Optional.of("/etc/pve is read-only: corosync has quorum, but pmxcfs does not");
         };
     }
 
@@ -104,7 +107,7 @@ public record MemberState(
                             .filter(cell -> cell.endsWith(",MW"))
                             .isPresent()));
         }
-        // A member that left the node list and is still there counts, with the name that corosync has for it.
+        // A member that was removed from the node list but is still present counts, under corosync's name for it.
         count.members().stream()
                 .filter(row -> row.id() != 0 && conf.node(row.id()).isEmpty())
                 .forEach(row -> voters.add(new Votes.Voter(row.id(), row.name(), row.votes(), true, false, false)));
@@ -117,7 +120,7 @@ public record MemberState(
                 rules(count, settings, voters));
     }
 
-    /** The flags are what corosync does; the settings say only how. */
+    /** The flags show which rules are active; the settings only supply their parameters. */
     private static Votes.Rules rules(Quorum count, RunningCorosync.Settings settings, List<Votes.Voter> voters) {
         CorosyncConf.Rules configured = settings.conf().rules();
         return new Votes.Rules(

@@ -10,20 +10,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An order in which all members can be taken down, one at a time, each back before the next: the ones that carry least
- * first, the one whose CRM decides last.
+ * An order for taking down all members one at a time: the least loaded first, the HA master last.
  *
- * @param steps one for each configured member, in that order
+ * @param steps one per configured member, in that order
  */
 public record Order(List<Step> steps) {
 
     /**
+     * One member's turn.
+     *
      * @param name the member
-     * @param present whether it is there now; one that is not needs no taking down
-     * @param forecast what is left while it is away
-     * @param guests how many guests have to go elsewhere or wait; empty where not known
-     * @param services its HA resources; empty where not known
-     * @param master whether its CRM decides for the cluster
+     * @param present whether it is present now; an absent member need not be taken down
+     * @param forecast the quorum state while it is down
+     * @param guests how many guests must migrate or wait; empty if unknown
+     * @param services its HA resources; empty if unknown
+     * @param master whether it is the HA master
      */
     public record Step(
             String name,
@@ -43,12 +44,12 @@ public record Order(List<Step> steps) {
         steps = List.copyOf(steps);
     }
 
-    /** Whether every member can have its turn. */
+    /** Whether every member can be taken down. */
     public boolean possible() {
         return steps.stream().allMatch(Step::possible);
     }
 
-    /** The order for a cluster; unknown where its votes are. */
+    /** Returns the order for a cluster; unknown if its votes are unknown. */
     public static Reading<Order> of(ClusterState cluster) {
         return cluster.votes().then(votes -> Reading.known(of(votes, cluster.guests(), cluster.highAvailability())));
     }
@@ -72,7 +73,7 @@ public record Order(List<Step> steps) {
                             .filter(voter.name()::equals)
                             .isPresent()));
         }
-        // Whatever cannot be taken comes last, so that the steps before it can be done.
+        // Members that cannot be taken down come last, so that the earlier steps can still be done.
         steps.sort(Comparator.comparingInt((Step step) -> step.possible() ? 0 : 1)
                 .thenComparingInt(step -> step.master() ? 1 : 0)
                 .thenComparingInt(step -> step.services().map(List::size).orElse(0))

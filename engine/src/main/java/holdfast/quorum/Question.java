@@ -3,13 +3,13 @@ package holdfast.quorum;
 import java.util.Set;
 
 /**
- * What is asked of a cluster.
+ * A quorum query for one cluster.
  *
- * @param without ids of the members that are about to be lost; empty for the plain question
- * @param allPresent whether every configured vote has to be there: for rolling work, so that the next member is not
- *     taken while the one before is still away
- * @param minMargin how many more votes the cluster must be able to lose; asked only without {@code without}
- * @param maxSkewMillis how far the members' clocks may be apart before it is worth a note
+ * @param without the IDs of the members that are about to be lost; empty for a status query
+ * @param allPresent whether every configured vote must be present, so that rolling maintenance does not take a member
+ *     down while the previous one is still offline
+ * @param minMargin how many more votes the cluster must be able to lose; applies only if {@code without} is empty
+ * @param maxSkewMillis the clock difference between members above which a note is added
  */
 public record Question(Set<Integer> without, boolean allPresent, int minMargin, int maxSkewMillis) {
     public Question {

@@ -20,8 +20,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * How an {@link Answer} is found. A fact that forbids it makes a NO-GO, however few have answered; a GO needs the word
- * of enough members to be a quorum by themselves; anything else cannot be told.
+ * Computes an {@link Answer}. Any blocking fact gives a NO-GO, however few members responded. A GO requires responses
+ * from enough members to form a quorum. Anything else is unknown.
  */
 public final class QuorumAssessment {
 
@@ -40,14 +40,14 @@ public final class QuorumAssessment {
         this.facts = new AnswerFacts(cluster, question.without());
     }
 
-    /** May this cluster be touched now, in the way that is asked about? */
+    /** Decides whether the queried operation is safe on this cluster now. */
     public static Answer on(ClusterState cluster, Question question) {
         return new QuorumAssessment(cluster, question).answer();
     }
 
     /**
-     * Why a member must not be touched now, by its own word alone: what is wrong with its quorum, its {@code /etc/pve}
-     * or its configuration, or that the others would not survive its loss. Empty when it may be touched.
+     * Returns why a member must not be changed now, based only on its own report: a problem with its quorum,
+     * {@code /etc/pve} or configuration, or that the others would lose quorum without it. Empty if it may be changed.
      *
      * @param peers the other members' states by name; one that is shutting down or booting counts as absent
      */
@@ -62,18 +62,18 @@ public final class QuorumAssessment {
     }
 
     /**
-     * Why nothing must be written to {@code /etc/pve} through a member, by its own word alone: what is wrong with its
-     * quorum, its {@code /etc/pve} or its configuration. What restarts nothing costs no vote, so it does not matter what
-     * the cluster would survive: a leaked token is revoked in a cluster of two, too.
+     * Returns why {@code /etc/pve} must not be written through a member, based only on its own report: a problem with
+     * its quorum, {@code /etc/pve} or configuration. A change that restarts nothing risks no vote, so a leaked token
+     * can be revoked even in a two-node cluster.
      */
     public static Optional<String> againstWriting(MemberState member) {
         if (member.count() instanceof Reading.Unknown<holdfast.proxmox.Quorum>(var why)) {
-            return Optional.of("it is not known whether the cluster is quorate: " + why);
+            return Optional.of("could not determine whether the cluster has quorum: " + why);
         }
         QuorumAssessment alone = new QuorumAssessment(
                 new ClusterState(List.of(new ClusterState.MemberView(member.name(), Reading.known(member)))),
                 new Question(Set.of(), false, 0, 0));
-        // One member's word alone does not tell what became of the others.
+        // A single member's report does not show what happened to the others.
         alone.missingTold = true;
         alone.notQuorate();
         alone.loweredByHand();
@@ -83,9 +83,9 @@ public final class QuorumAssessment {
     }
 
     /**
-     * Why no service of a member must be made to read its files anew, by the member's own word alone. That costs no vote, so
-     * a healthy cluster of two may have it. Where a vote is missing already nobody knows why, and perhaps the change before
-     * this one took it: then it is as careful as {@link #against}.
+     * Returns why a member's services must not be reloaded, based only on its own report. A reload risks no vote, so it
+     * is allowed in a healthy two-node cluster. If a vote is already missing, the previous change may be the cause, so
+     * the rules of {@link #against} apply.
      */
     public static Optional<String> againstReloading(MemberState member, Map<String, SystemState> peers) {
         Optional<String> shut = againstWriting(member).or(() -> shuttingDown(member));
@@ -101,7 +101,7 @@ public final class QuorumAssessment {
     private static Optional<String> againstLosing(MemberState member, Map<String, SystemState> peers) {
         return switch (member.votes()) {
             case Reading.Unknown<Votes>(var why) ->
-                Optional.of("it is not known what the cluster would survive: " + why);
+                Optional.of("could not determine whether the cluster would keep quorum: " + why);
             case Reading.Known<Votes>(var votes) -> {
                 OptionalInt own = member.count() instanceof Reading.Known<holdfast.proxmox.Quorum>(var count)
                         ? count.members().stream()
@@ -110,7 +110,7 @@ public final class QuorumAssessment {
                                 .findFirst()
                         : OptionalInt.empty();
                 if (own.isEmpty()) {
-                    yield Optional.of("corosync does not tell which vote is this node's own");
+                    yield Optional.of("corosync did not identify this node's vote");
                 }
                 Set<Integer> lost = new TreeSet<>(Set.of(own.getAsInt()));
                 StringBuilder transitions = new StringBuilder();
@@ -124,8 +124,8 @@ public final class QuorumAssessment {
                 Forecast forecast = votes.forOthers(lost);
                 yield forecast.quorate()
                         ? Optional.empty()
-                        : Optional.of("losing this node would cost the cluster its quorum: " + forecast.because()
-                                + transitions);
+                        : Optional.of(
+                                "the cluster would lose quorum without this node: " + forecast.because() + transitions);
             }
         };
     }
@@ -160,7 +160,7 @@ public final class QuorumAssessment {
             cluster.former().forEach(former -> notes.add(former.words()));
             cluster.asked()
                     .forEach(view -> view.aliases()
-                            .forEach(alias -> notes.add("%s is %s: one machine and one member, which was counted once"
+                            .forEach(alias -> notes.add("%s is the same machine as %s and was counted once"
                                     .formatted(alias, view.node()))));
             links();
             clocks();
@@ -203,9 +203,9 @@ public final class QuorumAssessment {
         return cluster.idOf(responder.node()).stream().anyMatch(question.without()::contains);
     }
 
-    // ------------------------------------------------------------------ what forbids it
+    // ------------------------------------------------------------------ reasons for a NO-GO
 
-    /** Where corosync is stopped on so many members that the others cannot be a quorum, there is none. */
+    /** There is no quorum if corosync is stopped on so many members that the rest cannot form one. */
     private void nobodyCounts() {
         List<String> stopped = new ArrayList<>();
         Set<Integer> ids = new TreeSet<>();
@@ -227,7 +227,7 @@ public final class QuorumAssessment {
         if (gone > 0 && all - gone < all / 2 + 1 && !conf.orElseThrow().rules().twoNode()) {
             against.add("no quorum: corosync is stopped on %s".formatted(String.join(", ", stopped)));
         } else {
-            unknown.add("no member told corosync's count"
+            unknown.add("no member reported a corosync vote count"
                     + (cluster.silent().isEmpty()
                             ? ""
                             : ": "
@@ -245,9 +245,9 @@ public final class QuorumAssessment {
                 .filter(responder -> !responder.count().quorate())
                 .toList();
         if (lost.isEmpty()) {
-            // All that answered are to be lost, so nobody can tell of the rest.
+            // Only the members to be lost responded, so nothing is known about the rest.
             if (staying().isEmpty()) {
-                unknown.add("every member that answered is to be lost, so none tells of those that stay");
+                unknown.add("only the members to be taken down responded, so the state of the others is unknown");
             }
             return;
         }
@@ -256,17 +256,17 @@ public final class QuorumAssessment {
         ClusterState.RespondingMember first = lost.get(0);
         against.add((all
                         ? "not quorate: "
-                        : names(lost) + Plural.of(lost.size(), " is", " are") + " not quorate, others are: ")
+                        : names(lost) + Plural.of(lost.size(), " is", " are") + " not quorate, but other members are: ")
                 + "%d of %d votes, %d needed"
                         .formatted(
                                 first.count().total(),
                                 first.count().expected(),
                                 first.count().needed())
-                + (waits(first) ? "; wait_for_all: no quorum before all members were seen once" : "")
+                + (waits(first) ? "; wait_for_all: no quorum until all members have been seen once" : "")
                 + missing());
     }
 
-    /** What became of the members whose votes are missing: the end of the first sentence about votes, and told once. */
+    /** Describes the members whose votes are missing. Appended only to the first message about votes. */
     private String missing() {
         List<Absence> absences = cluster.referenceMember()
                 .map(responder -> Absence.of(cluster, responder, question.without()))
@@ -292,7 +292,7 @@ public final class QuorumAssessment {
                 .filter(partition -> partition.members().stream().anyMatch(responder -> !leaves(responder)))
                 .toList();
         if (partitions.size() > 1) {
-            against.add("the members see different clusters: "
+            against.add("the cluster is partitioned: "
                     + partitions.stream().map(cluster::words).collect(Collectors.joining("; ")));
         }
     }
@@ -304,24 +304,24 @@ public final class QuorumAssessment {
         if (!lowered.isEmpty()) {
             ClusterState.RespondingMember first = lowered.get(0);
             against.add(
-                    "corosync on %s expects %d votes where %d are configured: somebody ran 'pvecm expected', and this quorum may be one half of a split"
+                    "corosync on %s expects %d votes, but %d are configured: the value was lowered with 'pvecm expected', so the cluster may be in a split-brain state"
                                     .formatted(
                                             names(lowered),
                                             first.count().expected(),
                                             first.configured().orElse(0))
                             + missing());
             int configured = first.configured().orElse(0);
-            // corosync refuses a number that would cost it its quorum (votequorum.c).
+            // corosync rejects a value that would make it lose quorum (votequorum.c).
             next.add(
                     first.count().total() > configured / 2
-                            ? "once it is sure that no other part of the cluster is alive, on any member: pvecm expected %d"
+                            ? "confirm that no other partition of the cluster is running, then on any member: pvecm expected %d"
                                     .formatted(configured)
-                            : "when %d votes are there again, on any member: pvecm expected %d"
+                            : "once %d votes are present again, on any member: pvecm expected %d"
                                     .formatted(configured / 2 + 1, configured));
         }
     }
 
-    /** A pmxcfs that hangs holds up the writes of all members after the next change of membership (dfsm.c). */
+    /** A hung pmxcfs blocks writes on all members after the next membership change (dfsm.c). */
     private void files() {
         for (ClusterState.RespondingMember responder : cluster.responding()) {
             if (responder.count().quorate()) {
@@ -339,7 +339,7 @@ public final class QuorumAssessment {
     }
 
     private static String restartFiles(String node) {
-        return "ask again in some seconds; if it stays so (its guests run on), on %s: systemctl restart pve-cluster"
+        return "retry in a few seconds; if the problem persists, run on %s (guests keep running): systemctl restart pve-cluster"
                 .formatted(node);
     }
 
@@ -347,21 +347,24 @@ public final class QuorumAssessment {
         List<String> divergences = cluster.divergences(question.without());
         against.addAll(divergences);
         if (!divergences.isEmpty()) {
-            next.add("ask again in some seconds: a changed corosync.conf is on its way to all members");
-            next.add("if it stays so, on each member: diff /etc/pve/corosync.conf /etc/corosync/corosync.conf");
+            next.add("retry in a few seconds: a corosync.conf change may still be propagating");
+            next.add(
+                    "if the difference persists, on each member: diff /etc/pve/corosync.conf /etc/corosync/corosync.conf");
             next.add("then on the member that differs: systemctl restart corosync");
         }
     }
 
-    // ------------------------------------------------------------------ what makes it a GO
+    // ------------------------------------------------------------------ requirements for a GO
 
-    /** Those who answered must be a quorum by themselves, and most of what they see. */
+    /** The responding members must form a quorum and be a majority of the members they see. */
     private void enough(ClusterState.RespondingMember reference, Optional<Votes> votes) {
         if (votes.isEmpty()) {
-            unknown.add("%s did not tell what corosync runs with: %s"
+            unknown.add("%s did not report its running corosync configuration: %s"
                     .formatted(
                             reference.node(),
-                            reference.state().settings() instanceof Reading.Unknown<?>(var why) ? why : "no reason"));
+                            reference.state().settings() instanceof Reading.Unknown<?>(var why)
+                                    ? why
+                                    : "reason unknown"));
             return;
         }
         if (!reference.count().quorate()) {
@@ -381,21 +384,21 @@ public final class QuorumAssessment {
         List<Votes.Voter> staying = votes.get().present().stream()
                 .filter(voter -> !question.without().contains(voter.id()))
                 .toList();
-        // Where all that stay have answered, nobody else decides: not those that are to be lost.
+        // If all remaining members responded, the members to be lost do not matter.
         if (!question.without().isEmpty()
                 && !staying.isEmpty()
                 && staying.stream().allMatch(voter -> answered.contains(voter.id()))) {
             return;
         }
         if (own + device < reference.count().needed() || 2 * own <= votes.get().total() - device) {
-            unknown.add("only %s answered, with %d of %d votes: too few to speak for the cluster"
+            unknown.add("only %s responded, with %d of %d votes: too few to determine the cluster state"
                     .formatted(namesOf(answered), own, votes.get().configured()));
         }
     }
 
     /**
-     * A member that corosync counts in and that cannot be asked is not taken for healthy: a pmxcfs that hangs there holds
-     * up every write to {@code /etc/pve} from the next change of membership on, and corosync knows nothing of it.
+     * A member that corosync counts but that cannot be queried is not assumed healthy: a hung pmxcfs on it blocks every
+     * write to {@code /etc/pve} after the next membership change, and corosync does not detect this.
      */
     private void silent(ClusterState.RespondingMember reference) {
         for (int id : reference.sees()) {
@@ -409,14 +412,14 @@ public final class QuorumAssessment {
                 case Reading.Unknown<MemberState>(var ignored) -> {
                     if (view.get().silence() == ClusterState.Silence.LOGIN_HANGS) {
                         unknown.add(
-                                "the login to %s hangs, as root's does where /etc/pve hangs: then nobody could write to /etc/pve after a loss"
+                                "the login to %s hangs, which for root can mean that /etc/pve is hung; after losing a member, no node could then write to /etc/pve"
                                         .formatted(node));
-                        next.add("its guests run on; on the console of %s: systemctl restart pve-cluster"
+                        next.add("on the console of %s (guests keep running): systemctl restart pve-cluster"
                                 .formatted(node));
-                        next.add("or ask it as another user: -e ansible_user=NAME -b");
+                        next.add("or connect as another user: -e ansible_user=NAME -b");
                     } else {
                         unknown.add(
-                                "%s does not answer, though corosync counts it in: whether /etc/pve works there is not known"
+                                "%s did not respond, although corosync counts it as present: the state of its /etc/pve is unknown"
                                         .formatted(node));
                         if (view.get().silence() == ClusterState.Silence.CLOSED) {
                             // pam_nologin, which sshd reports as a refused key.
@@ -424,7 +427,7 @@ public final class QuorumAssessment {
                                     "if %s is shutting down or booting, only root can log in; wait for it with --wait 15m"
                                             .formatted(node));
                         }
-                        next.add("mend the way to %s; why it does not answer stands beside it".formatted(node));
+                        next.add("restore access to %s; see the error shown for that member".formatted(node));
                     }
                 }
                 case Reading.Known<MemberState>(var state) -> {
@@ -435,7 +438,7 @@ public final class QuorumAssessment {
                                             against.add(node + ": " + trouble);
                                             next.add(restartFiles(node));
                                         },
-                                        () -> unknown.add("%s did not tell its count: %s".formatted(node, why)));
+                                        () -> unknown.add("%s did not report a vote count: %s".formatted(node, why)));
                     }
                 }
             }
@@ -449,11 +452,11 @@ public final class QuorumAssessment {
         }
         String sum = "%d of %d votes present, %d needed".formatted(count.present(), count.configured(), count.needed());
         if (votes.filter(Votes::single).isPresent()) {
-            arithmetic.add("%s, and it is the only member: nobody else's quorum depends on it".formatted(sum));
+            arithmetic.add("%s; this is the only member, so no other node depends on its vote".formatted(sum));
             return;
         }
         if (count.margin() < question.minMargin()) {
-            against.add("%s%s: %s, and the policy wants room for %d (cluster.min_margin)%s"
+            against.add("%s%s: %s, but the policy requires a margin of %d (cluster.min_margin)%s"
                     .formatted(
                             sum,
                             careful(reference, count.margin()),
@@ -466,7 +469,7 @@ public final class QuorumAssessment {
         if (question.minMargin() > 0 && votes.isPresent()) {
             List<Votes.Pillar> pillars = votes.get().pillars();
             if (!pillars.isEmpty()) {
-                against.add("%s, but the loss of %s alone would cost quorum: %s"
+                against.add("%s, but losing %s alone would break quorum: %s"
                                 .formatted(
                                         sum,
                                         pillars.stream()
@@ -481,7 +484,7 @@ public final class QuorumAssessment {
         arithmetic.add("%s, %s".formatted(sum, mayLose(count.margin())));
     }
 
-    /** Where one member counts fewer votes than the others do, its count decides. */
+    /** If one member counts fewer votes than the others, its count applies. */
     private String careful(ClusterState.RespondingMember reference, int margin) {
         return cluster.responding().stream()
                 .filter(responder -> !leaves(responder)
@@ -497,7 +500,7 @@ public final class QuorumAssessment {
                 .orElse("");
     }
 
-    /** Where more votes to spare can come from, beside the members that are missing. */
+    /** Suggests how to gain spare votes, other than from the missing members. */
     private void room(Optional<Votes> votes) {
         votes.ifPresent(known -> {
             List<String> deaf = known.device().isEmpty()
@@ -509,24 +512,24 @@ public final class QuorumAssessment {
                             .toList();
             if (!deaf.isEmpty()) {
                 next.add("on %s: systemctl restart corosync-qdevice".formatted(String.join(", ", deaf)));
-                next.add("if it stays so, on the QDevice's host: systemctl status corosync-qnetd");
+                next.add("if the problem persists, on the QDevice host: systemctl status corosync-qnetd");
             }
-            // Two votes can spare none, whatever is done.
+            // A cluster with two votes can never spare one.
             if (known.configured() < 3 && !known.rules().twoNode()) {
                 next.add(
-                        "%d votes are configured, and all are needed; a third member makes room, or a QDevice: pvecm qdevice setup ADDRESS"
+                        "quorum requires all %d configured votes; add a third member or a QDevice: pvecm qdevice setup ADDRESS"
                                 .formatted(known.configured()));
             }
             if (question.without().size() > 1
                     && question.without().stream()
                             .allMatch(id -> known.without(Set.of(id)).quorate())) {
-                next.add("take them down one at a time, each back before the next (--plan shows an order)");
+                next.add("take the members down one at a time, waiting for each to rejoin (--plan suggests an order)");
             }
         });
     }
 
     private static String mayLose(int margin) {
-        return margin <= 0 ? "none may go" : "%d more may go".formatted(margin);
+        return margin <= 0 ? "no votes to spare" : Plural.count(margin, "vote") + " to spare";
     }
 
     private Optional<Forecast> forecast(Optional<Votes> votes, List<String> arithmetic) {
@@ -540,8 +543,7 @@ public final class QuorumAssessment {
         if (forecast.quorate()) {
             arithmetic.add(sentence);
             if (votes.get().rules().waitForAll()) {
-                notes.add(
-                        "wait_for_all: should quorum be lost meanwhile, it comes back only when all members were seen once");
+                notes.add("wait_for_all: if quorum is lost, it returns only after all members have been seen once");
             }
         } else if (votes.get().quorate()) {
             against.add(sentence + missing());
@@ -576,7 +578,7 @@ public final class QuorumAssessment {
         }
     }
 
-    // ------------------------------------------------------------------ what is worth knowing
+    // ------------------------------------------------------------------ notes
 
     private void absent(Optional<Votes> votes) {
         votes.ifPresent(known -> {
@@ -585,7 +587,7 @@ public final class QuorumAssessment {
                     .map(Votes.Voter::name)
                     .toList();
             if (!absent.isEmpty()) {
-                String sentence = "%s %s missing: %d of %d votes are there"
+                String sentence = "%s %s missing: %d of %d votes present"
                         .formatted(
                                 String.join(", ", absent),
                                 Plural.of(absent.size(), "is", "are"),
@@ -594,7 +596,7 @@ public final class QuorumAssessment {
                                         .orElse(0),
                                 known.configured());
                 if (question.allPresent()) {
-                    against.add(sentence + ", and --all-present wants them all" + missing());
+                    against.add(sentence + ", but --all-present requires all votes" + missing());
                 } else if (!missingTold) {
                     notes.add(sentence + missing());
                 }
@@ -608,13 +610,13 @@ public final class QuorumAssessment {
             }
         });
         if (!unasked.isEmpty()) {
-            notes.add("not asked: %s (not in the inventory, or left out by --limit)"
+            notes.add("not queried: %s (not in the inventory, or excluded by --limit)"
                     .formatted(String.join(", ", unasked)));
         }
     }
 
     private void links() {
-        // Of members that are cut off it was said already, and of them every link is down.
+        // Isolated members were already reported, and all of their links are down.
         Set<String> cutOff = cluster.referenceMember().stream()
                 .flatMap(responder -> responder.absent().stream())
                 .collect(Collectors.toSet());
@@ -639,7 +641,7 @@ public final class QuorumAssessment {
         for (ClusterState.MemberView view : cluster.asked()) {
             if (view.state() instanceof Reading.Known<MemberState>(var state)
                     && state.clock() instanceof Reading.Known<ClockOffset>(var clock)) {
-                // Only what is sure: the reading's own uncertainty is taken off.
+                // Subtract the measurement uncertainty, to report only a definite skew.
                 if (clock.millis() + clock.uncertaintyMillis() < lowest) {
                     lowest = clock.millis() + clock.uncertaintyMillis();
                     slow = view.node();
@@ -670,7 +672,7 @@ public final class QuorumAssessment {
     private void highAvailability(Optional<Forecast> forecast, Optional<Votes> votes) {
         switch (cluster.highAvailability()) {
             case Reading.Unknown<HighAvailability>(var why) ->
-                notes.add("HA could not be read, so fencing is not told: " + why);
+                notes.add("the HA status could not be read, so the fencing risk is unknown: " + why);
             case Reading.Known<HighAvailability>(var ha) -> {
                 List<String> moving = ha.services().stream()
                         .filter(HighAvailability.Service::moving)
@@ -681,14 +683,14 @@ public final class QuorumAssessment {
                 }
                 ha.nodes().forEach((node, state) -> {
                     if (state.equals("fence") || state.equals("unknown")) {
-                        notes.add("HA's view of %s: %s".formatted(node, state));
+                        notes.add("HA state of %s: %s".formatted(node, state));
                     }
                 });
                 cluster.names().values().stream()
                         .filter(ha::inMaintenance)
                         .forEach(node -> notes.add(
-                                "%s is in HA maintenance mode: it keeps its vote and takes no guests".formatted(node)));
-                // Without quorum every armed watchdog goes off, on the survivors too.
+                                "%s is in HA maintenance mode: it still votes but accepts no guests".formatted(node)));
+                // Without quorum every armed watchdog fires, including on the remaining members.
                 if (forecast.isPresent() && !forecast.get().quorate() && votes.isPresent()) {
                     List<String> armed = votes.get().present().stream()
                             .filter(voter -> !question.without().contains(voter.id()))
@@ -696,7 +698,7 @@ public final class QuorumAssessment {
                             .filter(ha::fences)
                             .toList();
                     if (!armed.isEmpty()) {
-                        notes.add("HA would reset %s, too: without quorum a watchdog goes off after about a minute"
+                        notes.add("HA would also reset %s: without quorum, the watchdog fires after about a minute"
                                 .formatted(String.join(", ", armed)));
                     }
                 }

@@ -10,15 +10,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The votes of one partition, and what votequorum would make of a loss. The rules are those of corosync 3.1
- * (exec/votequorum.c, votequorum(5)) and of qnetd (qnetd-algo-ffsplit.c, qnetd-algo-lms.c).
+ * The votes of one partition, and how votequorum would handle a loss. Follows corosync 3.1 (exec/votequorum.c,
+ * votequorum(5)) and qnetd (qnetd-algo-ffsplit.c, qnetd-algo-lms.c).
  *
  * @param voters every configured member, present or not
- * @param device the QDevice; empty where none is configured
- * @param quorate what corosync says now
+ * @param device the QDevice; empty if none is configured
+ * @param quorate whether corosync reports quorum now
  * @param expected the votes that corosync expects now
- * @param needed the votes that make a quorum now; it does not shrink when members are lost
- * @param rules what else decides
+ * @param needed the votes required for quorum; does not decrease when members are lost
+ * @param rules the votequorum options
  */
 public record Votes(
         List<Voter> voters, Optional<Device> device, boolean quorate, int expected, int needed, Rules rules) {
@@ -26,28 +26,32 @@ public record Votes(
     /**
      * A configured member.
      *
-     * @param id corosync's node id
-     * @param name in corosync.conf
-     * @param votes its own
+     * @param id the corosync node ID
+     * @param name its name in corosync.conf
+     * @param votes its votes
      * @param present whether it is in this partition
      * @param deviceVote whether it counts the QDevice's votes now: registered, alive and voting ({@code A,V})
-     * @param masterWins whether the QDevice alone is enough for it ({@code MW})
+     * @param masterWins whether the QDevice alone gives it quorum ({@code MW})
      */
     public record Voter(int id, String name, int votes, boolean present, boolean deviceVote, boolean masterWins) {}
 
-    /** @param votes those of the QDevice, on top of the members' */
+    /**
+     * The QDevice.
+     *
+     * @param votes its votes, in addition to the members'
+     */
     public record Device(int votes, Algorithm algorithm) {}
 
     /** How qnetd decides which partition gets the QDevice's votes. */
     public enum Algorithm {
-        /** One vote for the bigger part, or for one of two halves. */
+        /** One vote, for the larger partition or one of two halves. */
         FFSPLIT,
-        /** As many votes as members less one, for the last that qnetd still sees. */
+        /** One vote fewer than there are members, for the last member that qnetd sees. */
         LMS,
-        /** One that no rule is known for: its votes are not counted on. */
+        /** An unknown algorithm; its votes are not relied on. */
         OTHER;
 
-        /** As {@code quorum.device.net.algorithm} spells it. */
+        /** Parses the value of {@code quorum.device.net.algorithm}. */
         public static Algorithm of(String text) {
             return switch (text) {
                 case "ffsplit" -> FFSPLIT;
@@ -57,18 +61,30 @@ public record Votes(
         }
     }
 
-    /** Which half goes on after an even split ({@code auto_tie_breaker_node}). */
+    /** Which half keeps quorum after an even split ({@code auto_tie_breaker_node}). */
     public sealed interface TieBreaker {
         /** None: half is not enough. */
         record None() implements TieBreaker {}
 
-        /** @param id the member with the lowest id when the partition was quorate the last time */
+        /**
+         * The lowest ID wins.
+         *
+         * @param id the lowest member ID when the partition was last quorate
+         */
         record Lowest(int id) implements TieBreaker {}
 
-        /** @param id the member with the highest id then */
+        /**
+         * The highest ID wins.
+         *
+         * @param id the highest member ID when the partition was last quorate
+         */
         record Highest(int id) implements TieBreaker {}
 
-        /** @param ids the first of them that was there decides */
+        /**
+         * A listed ID wins.
+         *
+         * @param ids the first of these that was present decides
+         */
         record Listed(List<Integer> ids) implements TieBreaker {
             public Listed {
                 ids = List.copyOf(ids);
@@ -77,11 +93,13 @@ public record Votes(
     }
 
     /**
+     * The votequorum options.
+     *
      * @param twoNode one of two members is enough
-     * @param waitForAll after quorum was lost, all members have to be seen once
-     * @param lastManStanding what is expected shrinks some time after each loss
-     * @param windowMillis how long after
-     * @param tieBreaker which half goes on
+     * @param waitForAll after quorum is lost, all members must be seen once
+     * @param lastManStanding the expected votes decrease some time after each loss
+     * @param windowMillis the delay before they decrease
+     * @param tieBreaker which half keeps quorum
      */
     public record Rules(
             boolean twoNode, boolean waitForAll, boolean lastManStanding, int windowMillis, TieBreaker tieBreaker) {
@@ -95,8 +113,8 @@ public record Votes(
     }
 
     /**
-     * The same where members of one partition count differently: by the most careful count, and without the rules by
-     * which one member may find quorum and another may not.
+     * Returns a copy for a partition whose members count differently. Uses the most conservative count, and drops the
+     * rules under which they could disagree about quorum.
      */
     Votes disputed(int mostExpected, int mostNeeded) {
         return new Votes(
@@ -108,15 +126,15 @@ public record Votes(
                 new Rules(rules.twoNode(), rules.waitForAll(), false, rules.windowMillis(), new TieBreaker.None()));
     }
 
-    /** Whether there is one member alone, and no QDevice: nobody is left behind without it. */
+    /** Whether the cluster has a single member and no QDevice. */
     public boolean single() {
         return voters.size() == 1 && device.isEmpty();
     }
 
-    /** What a loss means to those who stay: where there is one member alone, nobody is left to miss its quorum. */
+    /** Forecasts a loss for the remaining members. Losing the only member affects no other node. */
     Forecast forOthers(Set<Integer> lost) {
         return quorate && single()
-                ? new Forecast(true, 0, needed, "it is the only member: nobody else's quorum depends on it", false)
+                ? new Forecast(true, 0, needed, "this is the only member, so no other node depends on its vote", false)
                 : without(lost);
     }
 
@@ -130,27 +148,27 @@ public record Votes(
         return voters.stream().filter(voter -> !voter.present()).toList();
     }
 
-    /** The votes present, the QDevice's among them where every member counts them. */
+    /** Returns the votes present, including the QDevice's if every member counts them. */
     public int total() {
         return own(present()) + deviceVotes(present());
     }
 
-    /** All votes that are configured, the QDevice's among them. */
+    /** Returns all configured votes, including the QDevice's. */
     public int configured() {
         return own(voters) + device.map(Device::votes).orElse(0);
     }
 
-    /** How many more votes may go; negative when quorum is lost. */
+    /** Returns how many more votes can be lost; negative without quorum. */
     public int margin() {
         return total() - needed;
     }
 
     /**
-     * A voter whose loss alone would cost quorum.
+     * A voter whose loss alone would break quorum.
      *
-     * @param name the member's, or {@code the QDevice}
-     * @param votes its own
-     * @param because the arithmetic of its loss
+     * @param name the member's name, or {@code the QDevice}
+     * @param votes its votes
+     * @param because the vote count after its loss
      */
     public record Pillar(String name, int votes, String because) {
         /** Its name and votes. */
@@ -159,7 +177,7 @@ public record Votes(
         }
     }
 
-    /** The voters that nothing would make up for, the QDevice's server among them; empty without quorum. */
+    /** Returns the voters, including the QDevice, whose loss alone would break quorum; empty without quorum. */
     public List<Pillar> pillars() {
         List<Pillar> pillars = new ArrayList<>();
         if (!quorate) {
@@ -176,16 +194,15 @@ public record Votes(
             pillars.add(new Pillar(
                     "the QDevice",
                     deviceVotes(),
-                    "%s would be left, %s needed".formatted(votesOf(own, expected), are(needed))));
+                    "%s would remain, %s needed".formatted(votesOf(own, expected), are(needed))));
         }
         return pillars;
     }
 
     /**
-     * What would be left if these members were lost at this moment, all at once, with power and network. Votes that are
-     * not sure are not counted on.
+     * Forecasts the state if these members lost power and network now, all at once. Uncertain votes are not counted.
      *
-     * @param lost ids; ones that are not present change nothing
+     * @param lost member IDs; absent members have no effect
      */
     public Forecast without(Set<Integer> lost) {
         List<Voter> before = present();
@@ -196,14 +213,16 @@ public record Votes(
                     quorate,
                     total(),
                     needed,
-                    quorate ? "nothing is lost: none of them is there now" : "there is no quorum now",
+                    quorate
+                            ? "no votes would be lost: the selected members are already absent"
+                            : "there is no quorum now",
                     false);
         }
         if (!quorate) {
             return new Forecast(false, own(left) + deviceVotes(left), needed, "there is no quorum now", false);
         }
         if (left.isEmpty()) {
-            return new Forecast(false, 0, needed, "no member would be left", false);
+            return new Forecast(false, 0, needed, "no member would remain", false);
         }
         Forecast atOnce = after(before, left, expected, needed, rules.tieBreaker());
         if (atOnce.quorate()) {
@@ -217,12 +236,12 @@ public record Votes(
                 atOnce.votes(),
                 atOnce.needed(),
                 atOnce.because()
-                        + "; one by one, with more than %s seconds between, it would survive (last_man_standing)"
+                        + "; quorum would survive losing them one at a time, more than %s seconds apart (last_man_standing)"
                                 .formatted(seconds(rules.windowMillis())),
                 true);
     }
 
-    /** Some time later last_man_standing counts members, not votes, and finds too few where some have none. */
+    /** After its window, last_man_standing counts members rather than votes, which fails if some have no vote. */
     private Forecast recounted(List<Voter> before, List<Voter> left, Forecast atOnce) {
         int own = own(left);
         if (!rules.lastManStanding() || device.isPresent() || own == left.size() || left.size() < needed) {
@@ -236,7 +255,7 @@ public record Votes(
                         false,
                         own,
                         later.needed(),
-                        "%s, but %s seconds later last_man_standing expects a vote of each member that is left, and some have none"
+                        "%s, but after %s seconds last_man_standing expects one vote from each remaining member, and some have none"
                                 .formatted(atOnce.because(), seconds(rules.windowMillis())),
                         false);
     }
@@ -245,7 +264,7 @@ public record Votes(
         return millis % 1000 == 0 ? Integer.toString(millis / 1000) : Double.toString(millis / 1000.0);
     }
 
-    /** As {@code are_we_quorate} of every survivor would decide. */
+    /** Decides as {@code are_we_quorate} would on every remaining member. */
     private Forecast after(List<Voter> before, List<Voter> left, int expecting, int enough, TieBreaker tie) {
         int needs = rules.twoNode() && left.size() <= 2 ? 1 : enough;
         boolean devices = deviceVotesFor(left);
@@ -256,13 +275,13 @@ public record Votes(
                     true,
                     sure,
                     needs,
-                    "%s would be left, %s needed%s"
+                    "%s would remain, %s needed%s"
                             .formatted(
                                     votesOf(sure, expecting),
                                     are(needs),
                                     rules.twoNode() && left.size() <= 2
-                                            ? ": two_node lets one member go on"
-                                            : sure > own ? ", with the QDevice's" : ""),
+                                            ? ": two_node allows a single member to keep quorum"
+                                            : sure > own ? ", QDevice included" : ""),
                     false);
         }
         if (own == expecting / 2 && before.size() - left.size() < needs && keepsTheTie(tie, before, left)) {
@@ -270,7 +289,7 @@ public record Votes(
                     true,
                     own,
                     needs,
-                    "%s would be left, just half: the tie-breaker is among them (auto_tie_breaker)"
+                    "%s would remain, exactly half, including the tie-breaker node (auto_tie_breaker)"
                             .formatted(votesOf(own, expecting)),
                     false);
         }
@@ -279,7 +298,7 @@ public record Votes(
                     true,
                     sure,
                     needs,
-                    "%s would be left, and the QDevice alone is enough (master_wins)"
+                    "%s would remain, and the QDevice alone provides quorum (master_wins)"
                             .formatted(votesOf(sure, expecting)),
                     false);
         }
@@ -287,7 +306,7 @@ public record Votes(
                 false,
                 sure,
                 needs,
-                "%s would be left, %s needed%s".formatted(votesOf(sure, expecting), are(needs), whyNoDevice(left)),
+                "%s would remain, %s needed%s".formatted(votesOf(sure, expecting), are(needs), whyNoDevice(left)),
                 false);
     }
 
@@ -313,14 +332,14 @@ public record Votes(
         return switch (device.get().algorithm()) {
             case FFSPLIT ->
                 deviceVotesFor(left)
-                        ? ", with the QDevice's"
-                        : "; the QDevice gives its vote only to half of the members or more (ffsplit)";
-            case LMS -> ", with the QDevice's";
-            case OTHER -> "; how the QDevice would vote is not known, so it is not counted on";
+                        ? ", QDevice included"
+                        : "; the QDevice votes only for a partition with at least half of the members (ffsplit)";
+            case LMS -> ", QDevice included";
+            case OTHER -> "; the QDevice's vote cannot be predicted and is not counted";
         };
     }
 
-    /** Whether one loss after the other, each with time to settle, ends with quorum in whatever order they come. */
+    /** Whether quorum survives losing the members one at a time, in any order, with time to settle in between. */
     private boolean slowly(List<Voter> before, List<Voter> left) {
         // LMS is off where a member has more than one vote, and it excludes a QDevice (votequorum.c).
         if (!rules.lastManStanding()
@@ -331,15 +350,15 @@ public record Votes(
         }
         List<Voter> going = new ArrayList<>(before);
         going.removeAll(left);
-        // All members weigh the same, so the order matters only to the tie-breaker: worst is that the node which breaks
-        // the ties goes first, or last, or the lowest first.
+        // All members have equal votes, so the order only affects the tie-breaker. The worst cases are losing the
+        // tie-breaker node first or last, or the lowest ID first.
         going.sort(Comparator.comparingInt(Voter::id));
         boolean lowestFirst = slowlyInOrder(before, going);
         going.sort(Comparator.comparingInt(this::rank));
         return lowestFirst && slowlyInOrder(before, going) && slowlyInOrder(before, going.reversed());
     }
 
-    /** The sooner the node would be taken for the tie-breaker, the lower. */
+    /** Ranks a node by its priority as tie-breaker, lowest first. */
     private int rank(Voter voter) {
         return switch (rules.tieBreaker()) {
             case TieBreaker.Highest highest -> -voter.id();
@@ -355,7 +374,8 @@ public record Votes(
         int expecting = expected;
         int enough = needed;
         TieBreaker tie = rules.tieBreaker();
-        // Whatever the tie-breaker is, below a majority only the node that was lowest makes it shrink.
+        // Below a majority, the expected votes decrease only if the previously lowest node is present, whatever the
+        // tie-breaker.
         OptionalInt lowest = tie instanceof TieBreaker.Lowest(int id)
                 ? OptionalInt.of(id)
                 : own(now) >= enough ? lowest(now) : OptionalInt.empty();
@@ -378,7 +398,7 @@ public record Votes(
         return true;
     }
 
-    /** The lowest and the highest are found anew whenever the votes are enough. */
+    /** The lowest and highest IDs are recalculated whenever there are enough votes. */
     private static TieBreaker renewed(TieBreaker tie, List<Voter> members) {
         return switch (tie) {
             case TieBreaker.None none -> none;
@@ -404,7 +424,7 @@ public record Votes(
                     if (has(left, id)) {
                         yield true;
                     }
-                    // It was there a moment ago and may live on in the other half.
+                    // This node was just present and may still be running in the other half.
                     if (has(before, id)) {
                         yield false;
                     }
@@ -418,11 +438,11 @@ public record Votes(
         return voters.stream().anyMatch(voter -> voter.id() == id);
     }
 
-    /** Whether qnetd would give its votes to these, the only ones left. */
+    /** Whether qnetd would vote for these members if they were the only ones left. */
     private boolean deviceVotesFor(List<Voter> left) {
         return device.isPresent()
                 && switch (device.get().algorithm()) {
-                    // An even number of members: half is enough, since the other half does not ask any more.
+                    // With an even number of members, half is enough, because the other half no longer contacts qnetd.
                     case FFSPLIT -> 2 * left.size() >= voters.size();
                     case LMS -> true;
                     case OTHER -> false;

@@ -1,4 +1,7 @@
-/** May this cluster be touched now, and what if: votequorum's arithmetic, the members' views compared, the answer. Pure. */
+/**
+ * Decides whether it is safe to work on a cluster, by applying votequorum's rules and comparing the members' views.
+ * Pure.
+ */
 @NullMarked
 package holdfast.quorum;
 
