@@ -419,10 +419,11 @@ final class Applier {
     /** Rolls back over any login that still works, and verifies the result. Closes the session. */
     private Outcome takeBack(Attempt attempt, @org.jspecify.annotations.Nullable RootSession open, String why) {
         TargetPlan plan = attempt.plan;
-        attempt.step = "put everything back";
+        Entry.Step step = new Entry.Step(time.instant(), plan.target(), "put everything back", why);
+        attempt.step = step.words();
         watcher.step(plan.target(), attempt.step);
         try {
-            journal.add(new Entry.Step(time.instant(), plan.target(), attempt.step, why));
+            journal.add(step);
         } catch (JournalException e) {
             watcher.note(plan.target(), e.why());
         }

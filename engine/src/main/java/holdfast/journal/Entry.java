@@ -113,7 +113,18 @@ public sealed interface Entry {
 
         /** Returns the step name shown to users. The journal stores the stable internal name. */
         public String words() {
-            return step.replace("way back", "rollback");
+            return switch (step) {
+                case "ask for quorum" -> "check quorum";
+                case "judge the merged files" -> "evaluate the merged files";
+                case "arm the way back" -> "arm the rollback timer";
+                case "arm the way back again" -> "extend the rollback timer";
+                case "switch on" -> "activate";
+                case "wait until it takes effect" -> "wait for the change to take effect";
+                case "check again" -> "re-run the checks";
+                case "log in anew" -> "verify a new login";
+                case "put everything back" -> "roll back";
+                default -> step;
+            };
         }
     }
 
