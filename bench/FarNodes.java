@@ -52,36 +52,37 @@ import org.apache.sshd.server.channel.ChannelSession;
 import org.apache.sshd.server.command.Command;
 
 /**
- * Many nodes as far away and as slow as genuine ones: clusters of three that answer a scan with what practice nodes once answered,
- * each after a time of its own. They sleep instead of working, so that one machine can play a thousand. Some never say a word.
+ * Simulates many nodes with realistic latency and response times: clusters of three that replay the output of simulated
+ * nodes, each after its own delay. They sleep instead of working, so one machine can simulate a thousand. Some never
+ * respond.
  *
- * <p>Behind a relay that takes 15 ms for each direction stands an SSH server of this process, or another one that knows the answers
- * from files. Arguments: a directory for everything that a client needs; how many nodes; the program to record a scan with; the port of
- * that other server, or 0.
+ * <p>A relay adds 15 ms in each direction. Behind it is this process's SSH server, or another server that reads the
+ * output from files. Arguments: a directory for the client's files, the number of nodes, the program that records a
+ * scan, and the other server's port or 0.
  */
 public final class FarNodes {
 
-    /** From the node to us or back; a way there and back takes twice as long. */
-    private static final long WAY = TimeUnit.MILLISECONDS.toNanos(15);
+    /** The one-way network delay. */
+    private static final long DELAY = TimeUnit.MILLISECONDS.toNanos(15);
 
-    /** Genuine nodes: half of them answer within 1.2 s, one in twenty takes more than 5 s. */
+    /** Response times: the median is 1.2 s, and one in twenty exceeds 5 s. */
     private static final double MEDIAN = 1.2;
 
     private static final double SPREAD = 0.868;
     private static final double SLOWEST = 15;
 
-    /** One in so many never answers. */
+    /** One in this many nodes never responds. */
     private static final int DEAD = 100;
 
     private static final Pattern STARTED = Pattern.compile("(Monotonic=|MainPID=|pid=)[1-9]\\d*");
     private static final Pattern MEMBER = Pattern.compile("\\bpve([123])\\b");
     private static final Pattern PROBE = Pattern.compile("(?m)^(?:run )?([a-z][a-z0-9.-]+) ");
 
-    /** The names of the probes in each script that has come. */
-    private static final Map<String, Set<String>> ASKED = new ConcurrentHashMap<>();
+    /** The probe names in each script that was received. */
+    private static final Map<String, Set<String>> PROBES_BY_SCRIPT = new ConcurrentHashMap<>();
 
-    /** A node: its address, how long it thinks, and its answers by the probes' names. */
-    private record Node(String address, String name, long millis, boolean dead, Map<String, byte[]> answers) {}
+    /** A node with its response time and its output by probe name. */
+    private record Node(String address, String name, long millis, boolean dead, Map<String, byte[]> outputs) {}
 
     private FarNodes() {}
 
@@ -91,24 +92,24 @@ public final class FarNodes {
         int other = Integer.parseInt(args[3]);
         Map<String, Node> nodes = nodes(directory, count, args[2]);
         Files.write(directory.resolve("distinct"), distinct(nodes.values()));
-        Map<Integer, Node> visited = new ConcurrentHashMap<>();
+        Map<Integer, Node> connected = new ConcurrentHashMap<>();
         int port = other;
         if (other == 0) {
-            port = serve(directory, visited);
+            port = serve(directory, connected);
         } else {
             for (Node node : nodes.values()) {
-                Path file = directory.resolve("answers").resolve(node.address());
+                Path file = directory.resolve("outputs").resolve(node.address());
                 Files.createDirectories(file.getParent());
-                Files.write(file, text("NONCE", node.answers()));
+                Files.write(file, text("NONCE", node.outputs()));
                 Files.writeString(Path.of(file + ".sleep"), "%.3f\n".formatted(node.millis() / 1e3));
             }
         }
-        Relay relay = new Relay(nodes, port, other != 0, visited);
+        Relay relay = new Relay(nodes, port, other != 0, connected);
         Files.writeString(directory.resolve("ready"), "");
         relay.run();
     }
 
-    // ---------------------------------------------------------------- what they answer
+    // ---------------------------------------------------------------- node output
 
     private static Map<String, Node> nodes(Path directory, int count, String program) throws Exception {
         Map<String, Node> nodes = new LinkedHashMap<>();
@@ -116,7 +117,7 @@ public final class FarNodes {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.nodes().forEach(PracticeNode::record);
             List<Map<String, byte[]>> recorded = List.of();
-            // A busy machine may leave a question open; then the next scan has the answer.
+            // A probe can time out on a busy machine, so the scan is repeated.
             for (int attempt = 0; attempt < 5 && (recorded.isEmpty() || recorded.stream().anyMatch(FarNodes::isLate)); attempt++) {
                 new ProcessBuilder(
                                 program, "scan", "-i", cluster.inventory().toString(), "-F", cluster.sshConfig().toString(),
@@ -125,7 +126,7 @@ public final class FarNodes {
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .start()
                         .waitFor();
-                recorded = cluster.nodes().stream().map(node -> answers(last(node).printed())).toList();
+                recorded = cluster.nodes().stream().map(node -> outputs(last(node).printed())).toList();
             }
             Files.copy(cluster.directory().resolve("id_ed25519"), directory.resolve("key"), StandardCopyOption.REPLACE_EXISTING);
             PracticeNode.Exchange exchange = last(cluster.node(1));
@@ -145,17 +146,17 @@ public final class FarNodes {
                         original.read("/etc/machine-id").strip(), "%032x".formatted(random.nextLong() & Long.MAX_VALUE));
                 String members = "c" + i / 3 + "n";
                 int number = i;
-                Map<String, byte[]> answers = new LinkedHashMap<>();
-                recorded.get(i % 3).forEach((file, bytes) -> answers.put(file, replaced(bytes, other, members, number)));
+                Map<String, byte[]> outputs = new LinkedHashMap<>();
+                recorded.get(i % 3).forEach((file, bytes) -> outputs.put(file, replaced(bytes, other, members, number)));
                 double seconds = Math.min(SLOWEST, MEDIAN * Math.exp(SPREAD * random.nextGaussian()));
                 String address = "127.0.%d.%d".formatted(1 + i / 250, 1 + i % 250);
-                nodes.put(address, new Node(address, name, Math.round(seconds * 1000), i % DEAD == DEAD / 2, answers));
+                nodes.put(address, new Node(address, name, Math.round(seconds * 1000), i % DEAD == DEAD / 2, outputs));
             }
         }
         return nodes;
     }
 
-    /** A line with the random word, and the script compressed. */
+    /** Writes the line with the nonce, followed by the compressed script. */
     private static void writeAsSent(String input, Path file) throws IOException {
         int script = input.indexOf('\n') + 1;
         try (OutputStream out = Files.newOutputStream(file)) {
@@ -170,14 +171,14 @@ public final class FarNodes {
         return node.exchanges().stream()
                 .filter(one -> one.printed().contains(" index\n") && one.printed().endsWith(" end\n"))
                 .reduce((one, next) -> next)
-                .orElseThrow(() -> new IllegalStateException("a practice node did not answer the scan"));
+                .orElseThrow(() -> new IllegalStateException("a simulated node did not respond to the scan"));
     }
 
-    /** Whether a command was ended because it took too long: 124 and 137. */
-    private static boolean isLate(Map<String, byte[]> answers) {
-        return answers.entrySet().stream()
-                .anyMatch(answer -> answer.getKey().endsWith(".r")
-                        && new String(answer.getValue(), StandardCharsets.US_ASCII).strip().matches("124|137"));
+    /** Whether a command timed out: exit status 124 or 137. */
+    private static boolean isLate(Map<String, byte[]> outputs) {
+        return outputs.entrySet().stream()
+                .anyMatch(output -> output.getKey().endsWith(".r")
+                        && new String(output.getValue(), StandardCharsets.US_ASCII).strip().matches("124|137"));
     }
 
     private static byte[] replaced(byte[] bytes, Map<String, String> other, String members, int node) {
@@ -188,39 +189,42 @@ public final class FarNodes {
         text = MEMBER.matcher(text).replaceAll(found -> members + found.group(1));
         // No two clusters are on the same network.
         text = text.replace("192.0.2.", "10.%d.%d.".formatted(100 + node / 3 / 250, node / 3 % 250));
-        // No two nodes have started their services at the same moment.
+        // Each node has different process ids and start times.
         return STARTED.matcher(text).replaceAll("$1" + (1_000_000 + node)).getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** The files that a script has sent, by their names. */
-    private static Map<String, byte[]> answers(String printed) {
+    /** Returns the output files that a script sent, by name. */
+    private static Map<String, byte[]> outputs(String printed) {
         int index = printed.indexOf(" index\n");
         int data = printed.indexOf(" data\n", index);
         int at = data + " data\n".length();
-        Map<String, byte[]> answers = new LinkedHashMap<>();
+        Map<String, byte[]> outputs = new LinkedHashMap<>();
         for (String line : printed.substring(index + " index\n".length(), printed.lastIndexOf('\n', data)).split("\n")) {
             String[] words = line.split(" ");
             int size = Integer.parseInt(words[0]);
-            answers.put(words[1], printed.substring(at, at + size).getBytes(StandardCharsets.ISO_8859_1));
+            outputs.put(words[1], printed.substring(at, at + size).getBytes(StandardCharsets.ISO_8859_1));
             at += size;
         }
-        return answers;
+        return outputs;
     }
 
-    /** Those that a script asks for: a line of it begins with the probe's name, in the shell behind "run". */
-    private static Map<String, byte[]> asked(Map<String, byte[]> answers, String script) {
-        Set<String> names = ASKED.computeIfAbsent(
+    /**
+     * Returns the output of the probes in a script. Each has a line that starts with its name, or with "run" and its
+     * name.
+     */
+    private static Map<String, byte[]> requested(Map<String, byte[]> outputs, String script) {
+        Set<String> names = PROBES_BY_SCRIPT.computeIfAbsent(
                 script.substring(script.indexOf("BLOCKS=")),
                 common -> PROBE.matcher(common).results().map(found -> found.group(1)).collect(Collectors.toSet()));
-        Map<String, byte[]> some = new LinkedHashMap<>(answers);
+        Map<String, byte[]> some = new LinkedHashMap<>(outputs);
         some.keySet().removeIf(file -> !file.startsWith("perl.") && !names.contains(file.substring(0, file.lastIndexOf('.'))));
         return some;
     }
 
-    /** For each probe, how many different things the nodes print. */
+    /** Counts the distinct outputs of each probe. */
     private static List<String> distinct(Collection<Node> nodes) {
         Map<String, Set<ByteBuffer>> printed = new TreeMap<>();
-        nodes.forEach(node -> node.answers().forEach((file, bytes) -> {
+        nodes.forEach(node -> node.outputs().forEach((file, bytes) -> {
             if (file.endsWith(".o") && bytes.length > 0) {
                 printed.computeIfAbsent(file.substring(0, file.length() - 2), first -> new HashSet<>()).add(ByteBuffer.wrap(bytes));
             }
@@ -228,50 +232,50 @@ public final class FarNodes {
         return printed.entrySet().stream().map(one -> "%8d  %s".formatted(one.getValue().size(), one.getKey())).toList();
     }
 
-    private static byte[] text(String nonce, Map<String, byte[]> answers) throws IOException {
+    private static byte[] text(String nonce, Map<String, byte[]> outputs) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringBuilder head = new StringBuilder("\n%s index\n".formatted(nonce));
-        answers.forEach((file, bytes) -> head.append(bytes.length).append(' ').append(file).append('\n'));
+        outputs.forEach((file, bytes) -> head.append(bytes.length).append(' ').append(file).append('\n'));
         out.write(head.append(nonce).append(" data\n").toString().getBytes(StandardCharsets.ISO_8859_1));
-        for (byte[] bytes : answers.values()) {
+        for (byte[] bytes : outputs.values()) {
             out.write(bytes);
         }
         out.write("\n%s end\n".formatted(nonce).getBytes(StandardCharsets.ISO_8859_1));
         return out.toByteArray();
     }
 
-    // ---------------------------------------------------------------- the server of this process
+    // ---------------------------------------------------------------- the built-in server
 
-    private static int serve(Path directory, Map<Integer, Node> visited) throws IOException {
+    private static int serve(Path directory, Map<Integer, Node> connected) throws IOException {
         ScheduledExecutorService later = Executors.newScheduledThreadPool(1);
         SshServer server = SshServer.setUpDefaultServer();
         server.setHost("127.0.0.1");
         server.setPort(0);
         var key = PracticeNode.newKey();
         server.setKeyPairProvider(KeyPairProvider.wrap(key));
-        // It runs nothing: whoever has a key may listen to old answers.
+        // The server runs no commands and only replays output, so it accepts any key.
         server.setPublickeyAuthenticator((user, any, session) -> true);
         server.setKeyExchangeFactories(List.of(ServerBuilder.DH2KEX.apply(BuiltinDHFactories.curve25519)));
-        server.setCommandFactory((channel, line) -> new Answer(line, visited, later));
+        server.setCommandFactory((channel, line) -> new ReplayCommand(line, connected, later));
         server.start();
         Files.writeString(directory.resolve("host.pub"), PublicKeyEntry.toString(key.getPublic()) + "\n");
         return server.getPort();
     }
 
-    /** Takes the script, thinks, and says what was recorded. */
-    private static final class Answer implements Command {
+    /** Reads the script, waits, and sends the recorded output. */
+    private static final class ReplayCommand implements Command {
         private static final Pattern NONCE = Pattern.compile("holdfast-[0-9a-f]+");
 
         private final String line;
-        private final Map<Integer, Node> visited;
+        private final Map<Integer, Node> connected;
         private final ScheduledExecutorService later;
         private InputStream in;
         private OutputStream out;
         private ExitCallback exit;
 
-        Answer(String line, Map<Integer, Node> visited, ScheduledExecutorService later) {
+        ReplayCommand(String line, Map<Integer, Node> connected, ScheduledExecutorService later) {
             this.line = line;
-            this.visited = visited;
+            this.connected = connected;
             this.later = later;
         }
 
@@ -295,30 +299,30 @@ public final class FarNodes {
 
         @Override
         public void start(ChannelSession channel, Environment environment) {
-            Node node = visited.get(((InetSocketAddress) channel.getServerSession().getClientAddress()).getPort());
+            Node node = connected.get(((InetSocketAddress) channel.getServerSession().getClientAddress()).getPort());
             Thread.ofVirtual().start(() -> {
                 try {
-                    // Ansible has it in its command line.
+                    // Ansible passes the script in the command line.
                     byte[] sent = line.startsWith("echo ") ? Base64.getDecoder().decode(line.split(" ")[1]) : in.readAllBytes();
                     String input = new Input(sent).text();
                     Matcher nonce = NONCE.matcher(input);
                     String word = nonce.find() ? nonce.group() : "?";
                     String clock = "%.6f".formatted(System.currentTimeMillis() / 1e3);
                     if (input.length() < 100) {
-                        // Only the clock is asked for.
-                        say("%s %s\n".formatted(word, clock).getBytes(StandardCharsets.US_ASCII), true);
+                        // This is only a clock query.
+                        send("%s %s\n".formatted(word, clock).getBytes(StandardCharsets.US_ASCII), true);
                         return;
                     }
-                    say("\n%s hello 0 %s\n".formatted(word, clock).getBytes(StandardCharsets.US_ASCII), false);
-                    byte[] text = text(word, asked(node.answers(), input));
-                    later.schedule(() -> Thread.ofVirtual().start(() -> say(text, true)), node.millis(), TimeUnit.MILLISECONDS);
+                    send("\n%s hello 0 %s\n".formatted(word, clock).getBytes(StandardCharsets.US_ASCII), false);
+                    byte[] text = text(word, requested(node.outputs(), input));
+                    later.schedule(() -> Thread.ofVirtual().start(() -> send(text, true)), node.millis(), TimeUnit.MILLISECONDS);
                 } catch (IOException e) {
                     exit.onExit(1);
                 }
             });
         }
 
-        private void say(byte[] text, boolean last) {
+        private void send(byte[] text, boolean last) {
             try {
                 out.write(text);
                 out.flush();
@@ -334,17 +338,17 @@ public final class FarNodes {
         public void destroy(ChannelSession channel) {}
     }
 
-    // ---------------------------------------------------------------- the way to them
+    // ---------------------------------------------------------------- the network
 
-    /** Carries bytes between clients and the server, each a while later; one thread is enough. */
+    /** Forwards bytes between the clients and the server with a delay, on one thread. */
     private static final class Relay {
         private final Selector selector = Selector.open();
         private final Map<String, Node> nodes;
         private final int port;
         private final boolean byAddress;
-        private final Map<Integer, Node> visited;
+        private final Map<Integer, Node> connected;
         private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::at).thenComparingLong(Due::number));
-        private final List<SocketChannel> silent = new ArrayList<>();
+        private final List<SocketChannel> unresponsive = new ArrayList<>();
         private long number;
 
         private record Due(long at, long number, Step step) {}
@@ -353,12 +357,12 @@ public final class FarNodes {
             void run() throws IOException;
         }
 
-        /** One direction of the line that all connections share. */
+        /** One direction of the link that all connections share. */
         private static final class Line {
             private static final int MBITS = Integer.getInteger("mbits", 0);
             private long free = System.nanoTime();
 
-            /** When so many more bytes are through. */
+            /** Returns the time at which these bytes have been transmitted. */
             long carry(int bytes) {
                 free = Math.max(free, System.nanoTime()) + (MBITS == 0 ? 0 : bytes * 8000L / MBITS);
                 return free;
@@ -385,17 +389,17 @@ public final class FarNodes {
 
         private final Map<SocketChannel, Pipe> out = new HashMap<>();
 
-        Relay(Map<String, Node> nodes, int port, boolean byAddress, Map<Integer, Node> visited) throws IOException {
+        Relay(Map<String, Node> nodes, int port, boolean byAddress, Map<Integer, Node> connected) throws IOException {
             this.nodes = nodes;
             this.port = port;
             this.byAddress = byAddress;
-            this.visited = visited;
+            this.connected = connected;
             int own = Integer.getInteger("port", 2222);
             for (Node node : nodes.values()) {
-                ServerSocketChannel door = ServerSocketChannel.open();
-                door.bind(new InetSocketAddress(node.address(), own));
-                door.configureBlocking(false);
-                door.register(selector, SelectionKey.OP_ACCEPT, node);
+                ServerSocketChannel listener = ServerSocketChannel.open();
+                listener.bind(new InetSocketAddress(node.address(), own));
+                listener.configureBlocking(false);
+                listener.register(selector, SelectionKey.OP_ACCEPT, node);
             }
         }
 
@@ -433,19 +437,19 @@ public final class FarNodes {
             due.add(new Due(nanos, number++, step));
         }
 
-        private void accept(ServerSocketChannel door, Node node) throws IOException {
-            SocketChannel client = door.accept();
+        private void accept(ServerSocketChannel listener, Node node) throws IOException {
+            SocketChannel client = listener.accept();
             if (client == null) {
                 return;
             }
             if (node.dead()) {
-                silent.add(client);
+                unresponsive.add(client);
                 return;
             }
-            // The connection itself takes a way there and back.
-            at(System.nanoTime() + 2 * WAY, () -> {
+            // Opening the connection takes one round trip.
+            at(System.nanoTime() + 2 * DELAY, () -> {
                 SocketChannel server = SocketChannel.open(new InetSocketAddress(byAddress ? node.address() : "127.0.0.1", port));
-                visited.put(((InetSocketAddress) server.getLocalAddress()).getPort(), node);
+                connected.put(((InetSocketAddress) server.getLocalAddress()).getPort(), node);
                 out.put(server, new Pipe(client, server, toNodes));
                 out.put(client, new Pipe(server, client, fromNodes));
                 for (SocketChannel end : List.of(client, server)) {
@@ -471,13 +475,13 @@ public final class FarNodes {
             }
             if (length < 0) {
                 from.keyFor(selector).interestOpsAnd(~SelectionKey.OP_READ);
-                at(pipe.line.carry(0) + WAY, () -> {
+                at(pipe.line.carry(0) + DELAY, () -> {
                     pipe.over = true;
                     write(pipe);
                 });
             } else if (length > 0) {
                 ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(buffer.array(), length));
-                at(pipe.line.carry(length) + WAY, () -> {
+                at(pipe.line.carry(length) + DELAY, () -> {
                     pipe.waiting.add(bytes);
                     write(pipe);
                 });
@@ -513,7 +517,7 @@ public final class FarNodes {
                 try {
                     end.close();
                 } catch (IOException e) {
-                    // It is gone.
+                    // Already closed.
                 }
             }
         }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 
-/** Says where the CPU time of a scan went, from a recording of JFR with jdk.CPUTimeSample (JDK 25). Argument: its file. */
+/** Prints a scan's CPU time by component. The argument is a JFR recording with jdk.CPUTimeSample events (JDK 25). */
 public final class ScanProfile {
 
     private record Part(String name, Pattern frames) {
@@ -17,19 +17,19 @@ public final class ScanProfile {
         }
     }
 
-    /** A sample belongs to the first of which it has a frame. */
+    /** A sample belongs to the first part that matches one of its frames. */
     private static final List<Part> PARTS = List.of(
-            new Part("the history", "holdfast\\.store\\."),
-            new Part("understanding answers", "holdfast\\.probe\\.Probe\\$\\w+\\.read"),
-            new Part("packing answers", "holdfast\\.(session\\.PackedAnswers|run\\.Spool)"),
-            new Part("judging, and findings", "holdfast\\.run\\.Assessor"),
-            new Part("the report", "holdfast\\.report\\."),
+            new Part("history", "holdfast\\.store\\."),
+            new Part("parsing output", "holdfast\\.probe\\.Probe\\$\\w+\\.read"),
+            new Part("compressing output", "holdfast\\.(session\\.PackedAnswers|run\\.Spool)"),
+            new Part("evaluation and findings", "holdfast\\.run\\.Assessor"),
+            new Part("reporting", "holdfast\\.report\\."),
             new Part("SSH: key exchange and signatures", "org\\.bouncycastle\\.|.*\\.kex\\."),
             new Part("SSH: cipher", "org\\.apache\\.sshd\\.common\\.(cipher|mac)\\."),
             new Part("SSH: sockets and protocol", "org\\.apache\\.sshd\\.|holdfast\\.node\\.|sun\\.nio\\.ch\\.(EPoll|Async)"),
-            new Part("script, frames and visits", "holdfast\\.(session|run)\\."),
+            new Part("script, framing and collection", "holdfast\\.(session|run)\\."),
             new Part("options, inventory, policy", "holdfast\\.|picocli\\."),
-            new Part("switching threads, and the rest", ""));
+            new Part("thread switches and other", ""));
 
     private ScanProfile() {}
 
@@ -49,7 +49,7 @@ public final class ScanProfile {
         }
         Duration all = parts.values().stream().reduce(Duration.ZERO, Duration::plus);
         print(parts, all, parts.size());
-        System.out.println("  the dearest methods of holdfast, with the libraries that they call:");
+        System.out.println("  the most expensive holdfast methods, including the libraries that they call:");
         print(methods, all, 10);
     }
 

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Runs holdfast, and notes at its end what CPU time each thread took, and what the main thread was doing each millisecond. A
- * profiler would not do: while one is attached, the JVM uses little of its cache.
+ * Runs holdfast and records each thread's CPU time, and the main thread's stack every millisecond. A regular profiler
+ * would distort the result, because the JVM uses little of its cache while one is attached.
  */
 public final class StartProfile {
 
@@ -64,7 +64,7 @@ public final class StartProfile {
         holdfast.cli.Main.main(args);
     }
 
-    /** CPU time of a thread, or of all. */
+    /** Returns the CPU time of one thread or of all threads. */
     private static long nanoseconds(Path thread) throws IOException {
         if (Files.exists(thread.resolve("schedstat"))) {
             return Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ")[0]);

@@ -1,15 +1,15 @@
-# For bench/compare, bench/quorum and bench/startup: an OpenSSH server on loopback that stands for up to 1000 nodes, the work that a
-# scan does on them as plain ssh can do it too, and CPU times. Set $root and read this in; it cleans up at exit.
+# Shared by bench/compare, bench/quorum and bench/startup: an OpenSSH server on loopback that acts as up to 1000 nodes,
+# the scan's script for plain ssh, and CPU times. Set $root and source this file. It cleans up on exit.
 
 . "$root/bench/measure.sh"
 [ "$(id -u)" = 0 ] || die "the checks read a node as root: run this as root"
 [ -r /proc/self/stat ] || die "this reads /proc: it needs Linux"
-sshd=$(PATH=$PATH:/usr/sbin:/sbin command -v sshd) || die "there is no sshd here: install openssh-server"
+sshd=$(PATH=$PATH:/usr/sbin:/sbin command -v sshd) || die "sshd was not found: install openssh-server"
 for program in ssh ssh-keygen xargs awk getconf; do
-    command -v $program >/dev/null || die "there is no $program here"
+    command -v $program >/dev/null || die "$program was not found"
 done
 work=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-bench.XXXXXX")
-# What is measured is stored, as it is for everybody; but not among the runs of whoever measures.
+# Store runs as usual, but not in the user's own history.
 export XDG_CONFIG_HOME="$work/config" XDG_STATE_HOME="$work/state"
 sshd_pid=
 finish() {
@@ -27,7 +27,7 @@ trap 'exit 143' TERM HUP
 # ---------------------------------------------------------------- the nodes
 
 port=$((20000 + $$ % 10000))
-catch=$((port + 10000)) # logins here are only noted: this is how the script comes to the other sides
+catch=$((port + 10000)) # logins on this port capture the script for the other clients
 mkdir -p /run/sshd "$work/out" "$work/home" "$work/commands" "$work/inputs"
 ssh-keygen -q -t ed25519 -N '' -f "$work/host"
 ssh-keygen -q -t ed25519 -N '' -f "$work/key"
@@ -53,16 +53,16 @@ AllowUsers root@127.0.0.1
 MaxStartups 2000
 MaxSessions 100
 LogLevel ERROR
-# What root has in .bashrc here (some start programs, or wait for locks) is not what is measured.
+# Exclude root's .bashrc from the measurement: it may start programs or wait for locks.
 SetEnv HOME=$work/home
 END
-    # OpenSSH 9.8 and newer shut out addresses that knock too often.
+    # OpenSSH 9.8 and later block addresses that connect too often.
     say 'PerSourcePenalties no' >"$work/try"
     if "$sshd" -t -f "$work/try" -h "$work/host" 2>/dev/null; then say 'PerSourcePenalties no'; fi
     say "Match LocalPort $catch"
     say "    ForceCommand /bin/sh $work/catch.sh"
 } >"$work/sshd_config"
-# $enter may be a program that starts it somewhere else, such as in a namespace.
+# $enter can be a wrapper that starts the server elsewhere, such as in a namespace.
 "${enter:-env}" "$sshd" -D -e -f "$work/sshd_config" 2>"$work/sshd.log" &
 sshd_pid=$!
 
@@ -96,16 +96,16 @@ done
 
 "$root/holdfast" --version >/dev/null || die "holdfast does not start"
 "$root/holdfast" scan -i 127.0.0.1, -F "$work/ssh_config" --quiet >/dev/null 2>&1 || :
-# That start made the launcher's cache, or still makes it in the background.
+# Wait for the startup cache, which that run creates in the background.
 waited=0
 while [ -n "$(find "${HOLDFAST_CACHE:-$root/.holdfast}" -name 'cache-*.part' 2>/dev/null)" ] && [ "$waited" -lt 60 ]; do
     waited=$((waited + 1))
     sleep 1
 done
-[ -s "$work/input" ] || die "the script could not be caught"
+[ -s "$work/input" ] || die "the script could not be captured"
 nonce=$(head -n 1 "$work/input")
 
-# Each visit has a random word of its own, which also names its directory on the node: here, one per node.
+# Each connection needs its own nonce, which also names its directory on the node.
 set_nodes() {
     nodes "$1" >"$work/names"
     { say '[all]'; cat "$work/names"; } >"$work/inventory"
@@ -117,23 +117,23 @@ set_nodes() {
             line = command; gsub(nonce, own, line); print line >(work "/commands/" $1); close(work "/commands/" $1)
             text = input; gsub(nonce, own, text); printf "%s", text >(work "/inputs/" $1); close(work "/inputs/" $1)
         }' "$work/command" "$work/input" "$work/names"
-    # As holdfast sends it.
+    # Compress it as holdfast does.
     while read -r name; do
         { head -n 1 "$work/inputs/$name" && tail -n +2 "$work/inputs/$name" | gzip; } >"$work/inputs/$name.sent"
     done <"$work/names"
 }
-cat >"$work/visit" <<END
+cat >"$work/collect" <<END
 #!/bin/sh
 read -r command <$work/commands/\$1
 exec ssh -F $work/ssh_config \${KEX:+-o KexAlgorithms=\$KEX} "\$1" "\$command" <$work/inputs/\$1.sent >$work/out/\$1
 END
-chmod +x "$work/visit"
+chmod +x "$work/collect"
 
 # ---------------------------------------------------------------- measuring
 
 ticks=$(getconf CLK_TCK)
 
-# CPU seconds of sshd and of all its children that have ended; waits for those that have not.
+# Prints the CPU seconds of sshd and its children, after waiting for the children to exit.
 node_cpu() {
     waited=0
     while [ -n "$(cat "/proc/$sshd_pid/task/$sshd_pid/children" 2>/dev/null)" ] && [ "$waited" -lt 50 ]; do

@@ -1,4 +1,4 @@
-# For everything in bench/: words, the clock, and what a process and all that it starts take.
+# Shared by all benchmarks: messages, the clock, and the resource usage of a process tree.
 
 say() { printf '%s\n' "$*"; }
 die() {
@@ -7,10 +7,10 @@ die() {
 }
 now() { cut -d' ' -f1 /proc/uptime; }
 
-# A line of "times" in seconds, user and system together.
+# Converts a line of "times" output to seconds, user plus system.
 seconds_of() { sed -n 2p "$1" | tr 'ms' '  ' | awk '{ print $1 * 60 + $2 + $3 * 60 + $4 }'; }
 
-# The largest sum of the resident sizes of a process and its descendants, in MB, looked at twice a second.
+# Prints the peak total resident size of a process tree in MB, sampled twice a second.
 peak_of() {
     page=$(getconf PAGESIZE)
     while grep -q "^State:[[:space:]]*[^ZX[:space:]]" "/proc/$1/status" 2>/dev/null; do

@@ -2,7 +2,7 @@
 ARG BASE
 FROM ${BASE}
 ARG RELEASE
-# Debian 13's systemd refuses an old cgroup hierarchy unless told; elsewhere this says nothing.
+# Debian 13's systemd refuses cgroup v1 without this. It has no effect elsewhere.
 ENV SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1 container=docker
 COPY standins/usr/ /usr/
 STOPSIGNAL SIGRTMIN+3
