@@ -118,17 +118,30 @@ public final class FarNodes {
             cluster.nodes().forEach(PracticeNode::record);
             List<Map<String, byte[]>> recorded = List.of();
             // A probe can time out on a busy machine, so the scan is repeated.
-            for (int attempt = 0; attempt < 5 && (recorded.isEmpty() || recorded.stream().anyMatch(FarNodes::isLate)); attempt++) {
+            for (int attempt = 0;
+                    attempt < 5 && (recorded.isEmpty() || recorded.stream().anyMatch(FarNodes::isLate));
+                    attempt++) {
                 new ProcessBuilder(
-                                program, "scan", "-i", cluster.inventory().toString(), "-F", cluster.sshConfig().toString(),
-                                "--store", "none")
+                                program,
+                                "scan",
+                                "-i",
+                                cluster.inventory().toString(),
+                                "-F",
+                                cluster.sshConfig().toString(),
+                                "--store",
+                                "none")
                         .redirectError(directory.resolve("recording").toFile())
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .start()
                         .waitFor();
-                recorded = cluster.nodes().stream().map(node -> outputs(last(node).printed())).toList();
+                recorded = cluster.nodes().stream()
+                        .map(node -> outputs(last(node).printed()))
+                        .toList();
             }
-            Files.copy(cluster.directory().resolve("id_ed25519"), directory.resolve("key"), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(
+                    cluster.directory().resolve("id_ed25519"),
+                    directory.resolve("key"),
+                    StandardCopyOption.REPLACE_EXISTING);
             PracticeNode.Exchange exchange = last(cluster.node(1));
             Files.writeString(directory.resolve("command"), exchange.line() + "\n", StandardCharsets.ISO_8859_1);
             writeAsSent(exchange.input(), directory.resolve("input"));
@@ -141,13 +154,17 @@ public final class FarNodes {
                 PracticeNode original = cluster.node(1 + i % 3);
                 String name = "c%dn%d".formatted(i / 3, 1 + i % 3);
                 Map<String, String> other = Map.of(
-                        root, authority.pem(),
-                        original.read("/etc/pve/local/pve-ssl.pem"), authority.issue(name, Duration.ofDays(700)),
-                        original.read("/etc/machine-id").strip(), "%032x".formatted(random.nextLong() & Long.MAX_VALUE));
+                        root,
+                        authority.pem(),
+                        original.read("/etc/pve/local/pve-ssl.pem"),
+                        authority.issue(name, Duration.ofDays(700)),
+                        original.read("/etc/machine-id").strip(),
+                        "%032x".formatted(random.nextLong() & Long.MAX_VALUE));
                 String members = "c" + i / 3 + "n";
                 int number = i;
                 Map<String, byte[]> outputs = new LinkedHashMap<>();
-                recorded.get(i % 3).forEach((file, bytes) -> outputs.put(file, replaced(bytes, other, members, number)));
+                recorded.get(i % 3)
+                        .forEach((file, bytes) -> outputs.put(file, replaced(bytes, other, members, number)));
                 double seconds = Math.min(SLOWEST, MEDIAN * Math.exp(SPREAD * random.nextGaussian()));
                 String address = "127.0.%d.%d".formatted(1 + i / 250, 1 + i % 250);
                 nodes.put(address, new Node(address, name, Math.round(seconds * 1000), i % DEAD == DEAD / 2, outputs));
@@ -169,7 +186,8 @@ public final class FarNodes {
 
     private static PracticeNode.Exchange last(PracticeNode node) {
         return node.exchanges().stream()
-                .filter(one -> one.printed().contains(" index\n") && one.printed().endsWith(" end\n"))
+                .filter(one ->
+                        one.printed().contains(" index\n") && one.printed().endsWith(" end\n"))
                 .reduce((one, next) -> next)
                 .orElseThrow(() -> new IllegalStateException("a simulated node did not respond to the scan"));
     }
@@ -178,7 +196,9 @@ public final class FarNodes {
     private static boolean isLate(Map<String, byte[]> outputs) {
         return outputs.entrySet().stream()
                 .anyMatch(output -> output.getKey().endsWith(".r")
-                        && new String(output.getValue(), StandardCharsets.US_ASCII).strip().matches("124|137"));
+                        && new String(output.getValue(), StandardCharsets.US_ASCII)
+                                .strip()
+                                .matches("124|137"));
     }
 
     private static byte[] replaced(byte[] bytes, Map<String, String> other, String members, int node) {
@@ -199,7 +219,8 @@ public final class FarNodes {
         int data = printed.indexOf(" data\n", index);
         int at = data + " data\n".length();
         Map<String, byte[]> outputs = new LinkedHashMap<>();
-        for (String line : printed.substring(index + " index\n".length(), printed.lastIndexOf('\n', data)).split("\n")) {
+        for (String line : printed.substring(index + " index\n".length(), printed.lastIndexOf('\n', data))
+                .split("\n")) {
             String[] words = line.split(" ");
             int size = Integer.parseInt(words[0]);
             outputs.put(words[1], printed.substring(at, at + size).getBytes(StandardCharsets.ISO_8859_1));
@@ -215,9 +236,14 @@ public final class FarNodes {
     private static Map<String, byte[]> requested(Map<String, byte[]> outputs, String script) {
         Set<String> names = PROBES_BY_SCRIPT.computeIfAbsent(
                 script.substring(script.indexOf("BLOCKS=")),
-                common -> PROBE.matcher(common).results().map(found -> found.group(1)).collect(Collectors.toSet()));
+                common -> PROBE.matcher(common)
+                        .results()
+                        .map(found -> found.group(1))
+                        .collect(Collectors.toSet()));
         Map<String, byte[]> some = new LinkedHashMap<>(outputs);
-        some.keySet().removeIf(file -> !file.startsWith("perl.") && !names.contains(file.substring(0, file.lastIndexOf('.'))));
+        some.keySet()
+                .removeIf(
+                        file -> !file.startsWith("perl.") && !names.contains(file.substring(0, file.lastIndexOf('.'))));
         return some;
     }
 
@@ -226,16 +252,20 @@ public final class FarNodes {
         Map<String, Set<ByteBuffer>> printed = new TreeMap<>();
         nodes.forEach(node -> node.outputs().forEach((file, bytes) -> {
             if (file.endsWith(".o") && bytes.length > 0) {
-                printed.computeIfAbsent(file.substring(0, file.length() - 2), first -> new HashSet<>()).add(ByteBuffer.wrap(bytes));
+                printed.computeIfAbsent(file.substring(0, file.length() - 2), first -> new HashSet<>())
+                        .add(ByteBuffer.wrap(bytes));
             }
         }));
-        return printed.entrySet().stream().map(one -> "%8d  %s".formatted(one.getValue().size(), one.getKey())).toList();
+        return printed.entrySet().stream()
+                .map(one -> "%8d  %s".formatted(one.getValue().size(), one.getKey()))
+                .toList();
     }
 
     private static byte[] text(String nonce, Map<String, byte[]> outputs) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringBuilder head = new StringBuilder("\n%s index\n".formatted(nonce));
-        outputs.forEach((file, bytes) -> head.append(bytes.length).append(' ').append(file).append('\n'));
+        outputs.forEach((file, bytes) ->
+                head.append(bytes.length).append(' ').append(file).append('\n'));
         out.write(head.append(nonce).append(" data\n").toString().getBytes(StandardCharsets.ISO_8859_1));
         for (byte[] bytes : outputs.values()) {
             out.write(bytes);
@@ -299,11 +329,14 @@ public final class FarNodes {
 
         @Override
         public void start(ChannelSession channel, Environment environment) {
-            Node node = connected.get(((InetSocketAddress) channel.getServerSession().getClientAddress()).getPort());
+            Node node = connected.get(
+                    ((InetSocketAddress) channel.getServerSession().getClientAddress()).getPort());
             Thread.ofVirtual().start(() -> {
                 try {
                     // Ansible passes the script in the command line.
-                    byte[] sent = line.startsWith("echo ") ? Base64.getDecoder().decode(line.split(" ")[1]) : in.readAllBytes();
+                    byte[] sent = line.startsWith("echo ")
+                            ? Base64.getDecoder().decode(line.split(" ")[1])
+                            : in.readAllBytes();
                     String input = new Input(sent).text();
                     Matcher nonce = NONCE.matcher(input);
                     String word = nonce.find() ? nonce.group() : "?";
@@ -315,7 +348,10 @@ public final class FarNodes {
                     }
                     send("\n%s hello 0 %s\n".formatted(word, clock).getBytes(StandardCharsets.US_ASCII), false);
                     byte[] text = text(word, requested(node.outputs(), input));
-                    later.schedule(() -> Thread.ofVirtual().start(() -> send(text, true)), node.millis(), TimeUnit.MILLISECONDS);
+                    later.schedule(
+                            () -> Thread.ofVirtual().start(() -> send(text, true)),
+                            node.millis(),
+                            TimeUnit.MILLISECONDS);
                 } catch (IOException e) {
                     exit.onExit(1);
                 }
@@ -347,7 +383,8 @@ public final class FarNodes {
         private final int port;
         private final boolean byAddress;
         private final Map<Integer, Node> connected;
-        private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::at).thenComparingLong(Due::number));
+        private final PriorityQueue<Due> due =
+                new PriorityQueue<>(Comparator.comparingLong(Due::at).thenComparingLong(Due::number));
         private final List<SocketChannel> unresponsive = new ArrayList<>();
         private long number;
 
@@ -406,7 +443,8 @@ public final class FarNodes {
         void run() throws IOException {
             ByteBuffer buffer = ByteBuffer.allocate(64 * 1024);
             while (true) {
-                long wait = due.isEmpty() ? 0 : Math.max(1, (due.peek().at() - System.nanoTime() + 999_999) / 1_000_000);
+                long wait =
+                        due.isEmpty() ? 0 : Math.max(1, (due.peek().at() - System.nanoTime() + 999_999) / 1_000_000);
                 selector.select(wait);
                 for (SelectionKey key : selector.selectedKeys()) {
                     if (!key.isValid()) {
@@ -448,7 +486,8 @@ public final class FarNodes {
             }
             // Opening the connection takes one round trip.
             at(System.nanoTime() + 2 * DELAY, () -> {
-                SocketChannel server = SocketChannel.open(new InetSocketAddress(byAddress ? node.address() : "127.0.0.1", port));
+                SocketChannel server =
+                        SocketChannel.open(new InetSocketAddress(byAddress ? node.address() : "127.0.0.1", port));
                 connected.put(((InetSocketAddress) server.getLocalAddress()).getPort(), node);
                 out.put(server, new Pipe(client, server, toNodes));
                 out.put(client, new Pipe(server, client, fromNodes));

@@ -26,7 +26,9 @@ public final class ScanProfile {
             new Part("reporting", "holdfast\\.report\\."),
             new Part("SSH: key exchange and signatures", "org\\.bouncycastle\\.|.*\\.kex\\."),
             new Part("SSH: cipher", "org\\.apache\\.sshd\\.common\\.(cipher|mac)\\."),
-            new Part("SSH: sockets and protocol", "org\\.apache\\.sshd\\.|holdfast\\.node\\.|sun\\.nio\\.ch\\.(EPoll|Async)"),
+            new Part(
+                    "SSH: sockets and protocol",
+                    "org\\.apache\\.sshd\\.|holdfast\\.node\\.|sun\\.nio\\.ch\\.(EPoll|Async)"),
             new Part("script, framing and collection", "holdfast\\.(session|run)\\."),
             new Part("options, inventory, policy", "holdfast\\.|picocli\\."),
             new Part("thread switches and other", ""));
@@ -38,11 +40,13 @@ public final class ScanProfile {
         Map<String, Duration> methods = new HashMap<>();
         for (RecordedEvent event : RecordingFile.readAllEvents(Path.of(args[0]))) {
             switch (event.getEventType().getName()) {
-                case "jdk.CompilerStatistics" -> parts.put("JVM: compiling (wall time)", event.getDuration("totalTimeSpent"));
-                case "jdk.GCCPUTime" -> parts.merge(
-                        "JVM: collecting garbage",
-                        event.getDuration("userTime").plus(event.getDuration("systemTime")),
-                        Duration::plus);
+                case "jdk.CompilerStatistics" ->
+                    parts.put("JVM: compiling (wall time)", event.getDuration("totalTimeSpent"));
+                case "jdk.GCCPUTime" ->
+                    parts.merge(
+                            "JVM: collecting garbage",
+                            event.getDuration("userTime").plus(event.getDuration("systemTime")),
+                            Duration::plus);
                 case "jdk.CPUTimeSample" -> sample(event, parts, methods);
                 default -> {}
             }
@@ -57,14 +61,16 @@ public final class ScanProfile {
         List<String> frames = event.getStackTrace() == null
                 ? List.of("")
                 : event.getStackTrace().getFrames().stream()
-                        .map(frame -> frame.getMethod().getType().getName() + "." + frame.getMethod().getName())
+                        .map(frame -> frame.getMethod().getType().getName() + "."
+                                + frame.getMethod().getName())
                         .toList();
         if (frames.stream().anyMatch(frame -> frame.startsWith("jdk.jfr."))) {
             return;
         }
         Duration time = event.getDuration("samplingPeriod");
         PARTS.stream()
-                .filter(part -> frames.stream().anyMatch(frame -> part.frames().matcher(frame).lookingAt()))
+                .filter(part -> frames.stream()
+                        .anyMatch(frame -> part.frames().matcher(frame).lookingAt()))
                 .findFirst()
                 .ifPresent(part -> parts.merge(part.name(), time, Duration::plus));
         frames.stream()

@@ -107,11 +107,11 @@ final class BadInputTest {
     @Test
     void aHostThatIsWrittenTwice() throws IOException {
         String twice = good() + "    pve1: {}\n";
-        refused(twice, "the key \"pve1\" stands here twice: first on line 3", "--strict");
+        refused(twice, "the key \"pve1\" is listed twice: first on line 3", "--strict");
 
         Invocation run = Invocation.of("scan", "-i", file("hosts.yml", twice).toString(), "--checks", "time.skew");
 
-        assertThat(run.out().replaceAll("\\s+", " ")).contains("hosts.yml:4:5: the key \"pve1\" stands here twice");
+        assertThat(run.out().replaceAll("\\s+", " ")).contains("hosts.yml:4:5: the key \"pve1\" is listed twice");
         assertThat(run.code()).isEqualTo(3);
         assertThat(door.accept()).as("a connection to the node").isNull();
     }
@@ -231,7 +231,7 @@ final class BadInputTest {
     void optionsThatAreNone() throws IOException {
         refused(good(), "--format takes console, json", "--format", "yaml");
         refused(good(), "--fail-on takes low, medium, high or critical, not 'never'", "--fail-on", "never");
-        refused(good(), "Unknown option: '--frobnicate'", "--frobnicate");
+        refused(good(), "unknown option '--frobnicate'", "--frobnicate");
         refused(good(), "--timeout takes 1 to 600 seconds", "--timeout", "0");
         refused(good(), "there is no mode that ignores a changed key", "--host-keys", "no");
     }
@@ -245,7 +245,7 @@ final class BadInputTest {
     void noCommandAtAllShowsWhatThereIs() {
         Invocation run = Invocation.of();
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("Commands:", "scan ", "a command is missing");
+        assertThat(run.err()).contains("Commands:", "scan ", "missing command");
         assertThat(run.out()).isEmpty();
     }
 

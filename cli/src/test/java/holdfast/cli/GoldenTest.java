@@ -195,7 +195,7 @@ public final class GoldenTest {
                                         "sshd.root-login",
                                         Severity.CRITICAL,
                                         Finding.Status.UNKNOWN,
-                                        "sshd could not be asked: " + "a long reason, ".repeat(12)),
+                                        "sshd could not be queried: " + "a long reason, ".repeat(12)),
                                 finding("time.synchronized", Severity.MEDIUM, Finding.Status.PASS, "follows")),
                         down),
                 List.of(

@@ -132,7 +132,7 @@ final class HelpTest {
                 "rollback | did you mean 'holdfast undo'? | holdfast --help",
                 "sacn | did you mean 'holdfast scan'? | holdfast --help",
                 "token lst | did you mean 'holdfast token list'? | token --help",
-                "checks a b | 'b' is one word too many | checks --help",
+                "checks a b | unexpected argument 'b' | checks --help",
             })
     void aMistakeIsToldWithWhatIsRight(String typed, String told, String entry) {
         Invocation run = Invocation.of(typed.strip().split(" "));

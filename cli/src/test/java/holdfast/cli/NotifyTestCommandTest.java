@@ -28,7 +28,7 @@ final class NotifyTestCommandTest {
                 "command=echo why; exit 5");
         assertThat(run.code()).isEqualTo(3);
         assertThat(run.out())
-                .contains("✓ the command of --notify took it", "✗ the command of --notify ended with status 5: why");
+                .contains("✓ the --notify command took it", "✗ the --notify command exited with status 5: why");
         assertThat(Files.readString(file)).contains("this is a test", "\"events\":[]");
     }
 

@@ -56,7 +56,7 @@ final class ScreensTest {
                         "firewall.enabled",
                         Severity.HIGH,
                         i % 50 == 1 ? Status.FAIL : Status.PASS,
-                        "switched on, but pve-firewall is inactive: no rules are in force"),
+                        "the firewall is enabled, but pve-firewall is inactive, so no rules are active"),
                 GoldenTest.finding(
                         "pveproxy.listening",
                         Severity.HIGH,
@@ -66,7 +66,7 @@ final class ScreensTest {
                         "sshd.root-login",
                         Severity.CRITICAL,
                         i % 2 == 0 ? Status.FAIL : Status.PASS,
-                        "root may log in with a password from anywhere: PermitRootLogin yes, /etc/ssh/sshd_config:2"),
+                        "root can log in with a password from anywhere: PermitRootLogin yes, /etc/ssh/sshd_config:2"),
                 GoldenTest.finding("time.synchronized", Severity.MEDIUM, Status.PASS, "follows"));
     }
 

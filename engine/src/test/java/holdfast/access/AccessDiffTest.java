@@ -120,7 +120,7 @@ final class AccessDiffTest {
                         new Difference(Kind.MORE, What.USER, "eve@pve", "", "enabled, never expires", 5, false));
         assertThat(changed("acl:1:/:@admins:", "acl:1:/:@admins,carol@pve:"))
                 .containsExactly(new Difference(
-                        Kind.MORE, What.ACL, "Administrator on / for carol@pve", "", "counts below, too", 11, true));
+                        Kind.MORE, What.ACL, "Administrator on / for carol@pve", "", "propagated", 11, true));
         assertThat(changed("group:admins:alice@pve:", "group:admins:alice@pve,ci@pve:"))
                 .containsExactly(new Difference(Kind.MORE, What.MEMBER, "ci@pve in @admins", "", "a member", 7, true));
         assertThat(changed("token:alice@pve!laptop:0:0::", "token:alice@pve!laptop:0:0::\ntoken:ci@pve!second:0:1::"))
@@ -188,7 +188,7 @@ final class AccessDiffTest {
                         What.ACL,
                         "Backup on /vms/100 for ci@pve!deploy",
                         "not below",
-                        "counts below, too",
+                        "propagated",
                         13,
                         false));
         assertThat(changed("role:Backup:VM.Backup,", "role:Backup:VM.Backup,Permissions.Modify,"))

@@ -143,15 +143,15 @@ final class AccessMatrixTest {
                         """, EVERYTHING)))
                 .containsExactly(
                         "a@pve: PVEAuditor on /, acl line 11 for @g",
-                        "a@pve!both: PVEVMAdmin on /vms, acl line 13; at most what a@pve may: 1 of 18 privileges",
+                        "a@pve!both: PVEVMAdmin on /vms, acl line 13; limited to the permissions of a@pve: 1 of 18 privileges",
                         "a@pve!old (expired): PVEAuditor on /, acl line 11 for @g; all that a@pve may",
                         "a@pve!whole: PVEAuditor on /, acl line 11 for @g; all that a@pve may",
                         "gone@pve (no such user): PVEAuditor on /, acl line 11 for @g",
                         "off@pve (disabled): PVEAuditor on /, acl line 11 for @g",
-                        "off@pve!tok (its user is disabled): PVEAuditor on /, acl line 11 for @g; all that off@pve may",
+                        "off@pve!tok (user disabled): PVEAuditor on /, acl line 11 for @g; all that off@pve may",
                         "old@pve (expired): PVEVMUser on /vms, acl line 12, not below",
-                        "old@pve!tok (its user has expired): PVEVMUser on /vms, acl line 12, not below; all that old@pve may",
-                        "root@pam: Administrator on /, root@pam has it by itself",
+                        "old@pve!tok (user expired): PVEVMUser on /vms, acl line 12, not below; all that old@pve may",
+                        "root@pam: Administrator on /, implicit for root@pam",
                         "root@pam!mon: PVEAuditor on /, acl line 14");
     }
 

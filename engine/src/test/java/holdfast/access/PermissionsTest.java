@@ -132,7 +132,7 @@ final class PermissionsTest {
         assertThat(answer.allowed()).isTrue();
         assertThat(answer.reasons())
                 .containsExactly(
-                        "the token has no privilege separation: it may do all that ci@pve may",
+                        "the token has no privilege separation, so it has all permissions of ci@pve",
                         "ci@pve: Administrator on / by acl line 4 for @ops");
     }
 
@@ -143,7 +143,7 @@ final class PermissionsTest {
         Answer answer = Answer.of(permissions, Principal.token("svc@pve!t1"), "VM.PowerMgmt", "/vms/100", 0);
         assertThat(answer.allowed()).isFalse();
         assertThat(answer.because()).isEqualTo("its user svc@pve lacks VM.PowerMgmt on /vms/100");
-        assertThat(answer.reasons()).contains("its user svc@pve: no role counts on /vms/100");
+        assertThat(answer.reasons()).contains("its user svc@pve: no role applies on /vms/100");
     }
 
     @Test
@@ -156,10 +156,10 @@ final class PermissionsTest {
                 "acl:1:/:a@pve,b@pve,c@pve:Administrator:");
         assertThat(Answer.of(permissions, Principal.user("a@pve"), "Sys.Audit", "/", 1000)
                         .because())
-                .isEqualTo("the user a@pve is disabled");
+                .isEqualTo("user a@pve is disabled");
         assertThat(Answer.of(permissions, Principal.user("b@pve"), "Sys.Audit", "/", 1000)
                         .because())
-                .isEqualTo("the user b@pve expired on 1970-01-01");
+                .isEqualTo("user b@pve expired on 1970-01-01");
         assertThat(Answer.of(permissions, Principal.token("c@pve!old"), "Sys.Audit", "/", 1000)
                         .because())
                 .isEqualTo("the token expired on 1970-01-01");
@@ -177,7 +177,7 @@ final class PermissionsTest {
                 .isTrue();
         Answer answer = Answer.of(permissions, Principal.user("a@pve"), "VM.Console", "/vms/101", 0);
         assertThat(answer.allowed()).isFalse();
-        assertThat(answer.reasons()).contains("a@pve: NoAccess on /vms by acl line 2 leaves nothing");
+        assertThat(answer.reasons()).contains("a@pve: blocked by NoAccess on /vms by acl line 2");
     }
 
     @Test

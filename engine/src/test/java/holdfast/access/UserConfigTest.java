@@ -104,21 +104,21 @@ final class UserConfigTest {
                 "pool:two::100::");
         assertThat(dropped(config))
                 .containsExactly(
-                        "a line that is none of user, token, group, pool, role, acl",
-                        "user 'nobody': not a user's name",
-                        "user 'a@pve': its expiry is not a number",
-                        "token 'ghost@pve!t1': its user does not exist",
-                        "group 'bad name': not a group's name",
-                        "role 'Old': this release knows no privilege 'VM.Monitor'",
-                        "acl on /vms: 'a' is no user, group or token",
-                        "acl on /vms: 'b' is no user, group or token",
-                        "acl on /vms: there is no token 'ghost@pve!t1'",
-                        "acl: '/v m' is not a path",
-                        "acl on /vms: there is no role 'Nothing'",
-                        "pool 'p/q/r/s': not a pool's name",
-                        "pool 'one': 'x' is not a guest's number",
-                        "pool 'one': '9bad!' is not a storage's name",
-                        "pool 'two': guest 100 is in another pool already");
+                        "line does not start with user, token, group, pool, role or acl",
+                        "user 'nobody': invalid user name",
+                        "user 'a@pve': the expiry is not a number",
+                        "token 'ghost@pve!t1': the user does not exist",
+                        "group 'bad name': invalid group name",
+                        "role 'Old': this Proxmox VE version does not support the privilege 'VM.Monitor'",
+                        "ACL entry on /vms: 'a' is not a valid user, group or token",
+                        "ACL entry on /vms: 'b' is not a valid user, group or token",
+                        "ACL entry on /vms: token 'ghost@pve!t1' does not exist",
+                        "ACL entry: '/v m' is not a valid path",
+                        "ACL entry on /vms: role 'Nothing' does not exist",
+                        "pool 'p/q/r/s': invalid pool name",
+                        "pool 'one': 'x' is not a valid guest ID",
+                        "pool 'one': '9bad!' is not a valid storage name",
+                        "pool 'two': guest 100 is already in another pool");
         assertThat(config.role("Old").orElseThrow().privileges()).containsExactly("VM.Audit");
         assertThat(config.role("Old").orElseThrow().unknown()).containsExactly("VM.Monitor");
     }

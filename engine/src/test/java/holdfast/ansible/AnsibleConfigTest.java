@@ -63,8 +63,8 @@ final class AnsibleConfigTest {
 
     @Test
     void aLoginThatIsNoneIsRefusedWhereItStands() {
-        String rule = "remote_user must be a user's name (letters, digits, \".\", \"_\", \"-\", \"@\" and \"+\", not"
-                + " \"-\" first), not \"o\\x1b[2Jps\"";
+        String rule =
+                "remote_user must be a user name (letters, digits, \".\", \"_\", \"-\", \"@\" and \"+\", not starting with \"-\"), not \"o\\x1b[2Jps\"";
         assertThatThrownBy(() -> read("[defaults]\nremote_user = o\u001b[2Jps\n"))
                 .hasMessage(dir.resolve("ansible.cfg") + ": " + rule);
         environment.put("ANSIBLE_REMOTE_USER", "o\u001b[2Jps");

@@ -31,9 +31,9 @@ final class VaultPasswordTest {
     @ParameterizedTest
     @CsvSource({
         "echo secret; exit 3, ended with exit status 3",
-        "exit 0, gives no password",
-        "exec sleep 60, gave no password within 1 s",
-        "exec yes, 'prints more than 65536 bytes, which is no password'"
+        "exit 0, provided an empty password",
+        "exec sleep 60, did not return a password within 1 s",
+        "exec yes, 'printed more than 65536 bytes, which is too long for a password'"
     })
     void aProgramThatGivesNoneIsToldByItsReason(String script, String why) throws IOException {
         Path program = program(script);

@@ -41,7 +41,7 @@ final class VaultTest {
     @Test
     void withoutItNothingIsOpenedAndTheReasonSaysWhatToDo() {
         assertThatThrownBy(() -> new Vault(List.of()).open(SEALED))
-                .hasMessage("is encrypted with ansible-vault: name the password's file with --vault-password-file");
+                .hasMessage("is encrypted with ansible-vault: specify the password file with --vault-password-file");
         assertThatThrownBy(() -> new Vault(List.of(secret("wrong"))).open(SEALED))
                 .hasMessage("is encrypted with ansible-vault, and not with this password");
         assertThatThrownBy(
@@ -53,12 +53,11 @@ final class VaultTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "$ANSIBLE_VAULT;1.1;AES256 | is encrypted with ansible-vault, but damaged",
-                "$ANSIBLE_VAULT;1.1;AES256 zz | is encrypted with ansible-vault, but damaged",
-                "$ANSIBLE_VAULT;1.1;AES256 3031 | is encrypted with ansible-vault, but damaged",
-                "$ANSIBLE_VAULT;1.0;AES 3031 | is encrypted with AES, which is not opened here: encrypt it anew with"
-                        + " ansible-vault rekey",
-                "hunter2 | is marked as encrypted, but does not begin as what ansible-vault writes",
+                "$ANSIBLE_VAULT;1.1;AES256 | contains corrupt ansible-vault data",
+                "$ANSIBLE_VAULT;1.1;AES256 zz | contains corrupt ansible-vault data",
+                "$ANSIBLE_VAULT;1.1;AES256 3031 | contains corrupt ansible-vault data",
+                "$ANSIBLE_VAULT;1.0;AES 3031 | is encrypted with the unsupported cipher AES: re-encrypt it with ansible-vault rekey",
+                "hunter2 | is marked as encrypted but has no valid ansible-vault header",
             })
     void whatIsDamagedIsToldWithoutItsText(String sealed, String why) {
         assertThatThrownBy(() -> new Vault(List.of(secret("x"))).open(sealed))

@@ -53,9 +53,9 @@ final class CopyReaderTest {
         assertThat(read(copy.bytes(manifest)).faults())
                 .containsExactly(
                         "host/etc/hosts is missing",
-                        "pve/user.cfg is not as it was copied",
-                        "pve/more was put in later",
-                        "user.cfg is another one in config.db than beside it",
+                        "pve/user.cfg was modified after the backup",
+                        "pve/more was added after the backup",
+                        "user.cfg differs between config.db and the archive",
                         "pve/more is not in config.db");
     }
 
@@ -64,7 +64,7 @@ final class CopyReaderTest {
         SomeCopy copy = SomeCopy.of(Map.of());
         assertThat(read(copy.file("pve/user.cfg", "user:root@pam:1:0:::::\n").bytes())
                         .faults())
-                .containsExactly("pve/user.cfg is not in config.db", "config.db has no files in it");
+                .containsExactly("pve/user.cfg is not in config.db", "config.db contains no files");
     }
 
     @Test

@@ -67,7 +67,7 @@ final class RemedyTest {
         assertThat(refused.advice())
                 .containsExactly(
                         "log in as somebody else",
-                        "or by hand: make sure that another user can log in by key and become root",
+                        "or by hand: make sure that another user can log in with a key and become root",
                         "x -t && systemctl reload x");
     }
 }

@@ -183,7 +183,7 @@ class ComparisonTest {
                                 "pve3",
                                 Reason.REMOVED,
                                 "lab",
-                                "it believes to be pve3 of cluster lab, but pve1, pve2 do not list it: it was removed and goes on with its old configuration, or missed a change"));
+                                "the host considers itself node pve3 of cluster lab, but pve1, pve2 do not list it: it was removed and still uses its old configuration, or it missed a configuration change"));
         assertThat(missing(found)).as("its old list counts no more").isEmpty();
     }
 

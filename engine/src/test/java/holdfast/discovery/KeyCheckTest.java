@@ -86,7 +86,7 @@ class KeyCheckTest {
                 member(List.of(RSA), List.of()),
                 new Presented("x", Map.of("ssh-rsa", new Presented.Absent("ssh-ed25519"))));
         assertThat(check.state()).isEqualTo(KeyCheck.State.UNVERIFIED);
-        assertThat(check.remarks()).containsExactly("presents no ssh-rsa key to compare; it has ssh-ed25519");
+        assertThat(check.remarks()).containsExactly("presented no ssh-rsa key to compare; it offers ssh-ed25519");
     }
 
     @Test

@@ -191,7 +191,7 @@ class DriftTest {
                 node("pve1", one(Status.WAIVED)),
                 node("pve1", expired("sshd.root-login", Severity.HIGH, "root may log in")));
         assertThat(drift.differences().get(0).message())
-                .isEqualTo("root may log in (its waiver by ops expired after 2026-10-31)");
+                .isEqualTo("root may log in (the waiver by ops expired after 2026-10-31)");
     }
 
     /** A check that only one of the runs asked is told, and counts for nothing. */
@@ -203,7 +203,8 @@ class DriftTest {
         assertThat(drift.any()).isFalse();
         assertThat(drift.remarks())
                 .containsExactly(
-                        "the earlier run did not ask new.check, of which 1 fails", "this run did not ask old.check");
+                        "the earlier run did not include new.check, of which 1 fails",
+                        "this run did not ask old.check");
     }
 
     @Test

@@ -19,7 +19,7 @@ final class LockHolderTest {
     void aRunThatIsUnderWayIsNamedWithItsAge() {
         assertThat(LockHolder.explain("alive", HOLDER))
                 .isEqualTo(
-                        "run 20261122T045259Z-a1b2c3 of eve on desk holds the lock of this node since 2026-11-22T04:52:59Z (60 s ago); wait until it has ended");
+                        "run 20261122T045259Z-a1b2c3 of eve on desk has held the lock on this node since 2026-11-22T04:52:59Z (60 s ago); wait for it to finish");
     }
 
     @Test
@@ -42,7 +42,7 @@ final class LockHolderTest {
     @Test
     void aForeignFileIsLeftToAPerson() {
         assertThat(LockHolder.explain("foreign", "@holder \u001b[2Jhello\n@now 1\n"))
-                .isEqualTo("/var/lib/holdfast/lock is not a lock of holdfast: look at it, and remove it");
+                .isEqualTo("/var/lib/holdfast/lock is not a valid holdfast lock file: inspect it, then remove it");
     }
 
     @Test

@@ -56,7 +56,7 @@ final class QuorumGuardTest {
         assertThat(QuorumGuard.cluster(RecordedMember.of("quorate", "pve1"))).contains("lab");
         assertThat(shut("one-member-down", "pve1"))
                 .isEqualTo(
-                        "losing this node would cost the cluster its quorum: 1 of 3 votes would be left, 2 are needed");
+                        "losing this node would cost the cluster its quorum: 1 of 3 votes would remain, 2 are needed");
     }
 
     @Test
@@ -84,7 +84,7 @@ final class QuorumGuardTest {
         assertThat(shut("device-ffsplit", "pve1")).isEqualTo("open");
         assertThat(shut("device-lms", "pve1")).isEqualTo("open");
         assertThat(shut("device-ffsplit-qnetd-stopped", "pve1"))
-                .contains("1 of 3 votes would be left, 2 are needed", "pve2 does not count the QDevice's vote");
+                .contains("1 of 3 votes would remain, 2 are needed", "pve2 does not count the QDevice's vote");
         assertThat(shut("device-ffsplit-daemon-not-started", "pve1")).contains("1 of 3 votes would be left");
         // pve1 is left with the QDevice's vote; pve2 would be left without.
         assertThat(shut("device-ffsplit-daemon-stopped", "pve2")).isEqualTo("open");
@@ -164,8 +164,8 @@ final class QuorumGuardTest {
                                         .silent("cluster.corosync-conf", "it took too long"),
                                 QuorumGuard.Stake.MEMBER)
                         .orElseThrow())
-                .contains("it is not known whether this node is in a cluster: ", "it took too long");
-        assertThat(shut("corosync-stopped", "pve1")).contains("it is not known whether the cluster is quorate: ");
+                .contains("could not determine whether this node is in a cluster: ", "it took too long");
+        assertThat(shut("corosync-stopped", "pve1")).contains("could not determine whether the cluster has quorum: ");
         assertThat(QuorumGuard.blocked(
                                 RecordedMember.of("quorate", "pve1").silent("cluster.corosync", "it took too long"),
                                 QuorumGuard.Stake.MEMBER)
@@ -179,7 +179,7 @@ final class QuorumGuardTest {
                                 RecordedMember.of("quorate", "pve1").silent("cluster.members", "it took too long"),
                                 QuorumGuard.Stake.MEMBER)
                         .orElseThrow())
-                .contains("/etc/pve does not answer (it took too long)");
+                .contains("/etc/pve is not responding (it took too long)");
         FakeSource lagging = RecordedMember.of("quorate", "pve1");
         String members = ((Reading.Known<Output>) lagging.output(holdfast.proxmox.Membership.PROBE
                         .commands()
@@ -213,7 +213,7 @@ final class QuorumGuardTest {
         for (QuorumGuard.Stake stake : new QuorumGuard.Stake[] {QuorumGuard.Stake.MEMBER, QuorumGuard.Stake.SERVICE}) {
             assertThat(QuorumGuard.blocked(withPeer("Authorized use only\nstopping\n", 1), stake)
                             .orElse("open"))
-                    .endsWith("1 of 3 votes would be left, 2 are needed; pve3 is shutting down and counts as absent");
+                    .endsWith("1 of 3 votes would remain, 2 are needed; pve3 is shutting down and counts as absent");
             assertThat(QuorumGuard.blocked(withPeer("starting\n", 1), stake)).isPresent();
             assertThat(QuorumGuard.blocked(withPeer("degraded\n", 1), stake)).isEmpty();
             assertThat(QuorumGuard.blocked(withPeer("Host key verification failed.\n", 255), stake))

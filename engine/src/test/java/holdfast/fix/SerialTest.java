@@ -73,6 +73,6 @@ final class SerialTest {
     void aMistakeIsNamedWithoutWhatATerminalWouldObey() {
         assertThatThrownBy(() -> Share.parse("3\u001b[2J"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("'3\\x1b[2J' is neither a number nor a percentage");
+                .hasMessage("'3\\x1b[2J' is not a valid number or percentage");
     }
 }

@@ -429,7 +429,7 @@ final class StepsTest {
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("b\n"));
         Files.writeString(file, "by hand\n");
-        assertThat(rollback(RUN).output()).contains("@note %s was changed by somebody else meanwhile".formatted(file));
+        assertThat(rollback(RUN).output()).contains("@note %s was edited manually else meanwhile".formatted(file));
         assertThat(file).content().isEqualTo("a\n");
         assertThat(state(RUN).resolve("files/000/superseded")).content().isEqualTo("by hand\n");
     }

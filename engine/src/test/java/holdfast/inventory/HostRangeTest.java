@@ -33,11 +33,11 @@ final class HostRangeTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "pve[1:] | f:1:4: the range [1:] has no end: write [01:16]",
-                "pve[3:1] | f:1:4: the range [3:1] ends before it begins",
-                "pve[01:100] | f:1:4: the range [01:100] starts with zeros, so both ends must be equally long: [01:16]",
-                "pve[1:c] | f:1:4: the range [1:c] must go from a number to a number or from a letter to a letter: [01:16] or [a:f]",
-                "pve[1:9:0] | f:1:4: the range [1:9:0] needs a step of 1 or more: write [01:16:2]",
+                "pve[1:] | f:1:4: the range [1:] has no end value: use a form such as [01:16]",
+                "pve[3:1] | f:1:4: the range [3:1] has a start value greater than its end value",
+                "pve[01:100] | f:1:4: the range [01:100] has leading zeros, so its start and end must have the same length, as in [01:16]",
+                "pve[1:c] | f:1:4: the range [1:c] must use two numbers or two letters, as in [01:16] or [a:f]",
+                "pve[1:9:0] | f:1:4: the range [1:9:0] requires a step of at least 1, as in [01:16:2]",
                 "pve[1:10001] | f:1:4: the range [1:10001] stands for more than 10000 hosts",
                 "a[1:101]b[1:101] | f:1:10: the range [1:101] stands for more than 10000 hosts",
             })

@@ -269,7 +269,7 @@ final class InventoryTest {
 
         assertThat(fails("inv")).isEqualTo("inv --list: failed with exit status 3: no \\x1b[31mcredentials");
         assertThat(fails("inv2")).startsWith("inv2 --list:2:1: not valid JSON: ");
-        assertThat(fails("inv3")).isEqualTo("inv3:1:1: this is a program, but not executable: chmod +x it");
+        assertThat(fails("inv3")).isEqualTo("inv3:1:1: this script is not executable: run chmod +x on it");
     }
 
     @Test

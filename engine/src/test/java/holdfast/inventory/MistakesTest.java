@@ -29,19 +29,17 @@ final class MistakesTest {
                 "`all: {hosts: {p: {ansible_host: \"a\\nb\"}}}` | `h.yml:1:33: ansible_host must be RULE, not \"a\\x0ab\"`",
                 "`all: {hosts: {p: {ansible_host: $(reboot)}}}` | `h.yml:1:33: ansible_host must be RULE, not \"$(reboot)\"`",
                 "`all: {hosts: {p: {ansible_host: -oProxyCommand=x}}}` | `h.yml:1:33: ansible_host must be RULE, not \"-oProxyCommand=x\"`",
-                "`all: {hosts: {p: {ansible_user: '-l'}}}` | `h.yml:1:33: ansible_user must be a user's name (letters, digits, \".\", \"_\", \"-\", \"@\" and \"+\", not \"-\" first), not \"-l\"`",
+                "`all: {hosts: {p: {ansible_user: '-l'}}}` | `h.yml:1:33: ansible_user must be a user name (letters, digits, \".\", \"_\", \"-\", \"@\" and \"+\", not starting with \"-\"), not \"-l\"`",
                 "`all: {hosts: {p: {ansible_port: 0}}}` | `h.yml:1:33: ansible_port must be a number from 1 to 65535, not \"0\"`",
                 "`all: {hosts: {p: {ansible_port: [22]}}}` | `h.yml:1:33: ansible_port must be a number from 1 to 65535, not a list`",
-                "`all: {hosts: {p: {ansible_user: '{{ user }}'}}}` | `h.yml:1:33: ansible_user is a template with the"
-                        + " variable user, which is not set`",
-                "`all: {hosts: {p: {ansible_user: !vault x}}}` | `h.yml:1:33: ansible_user is marked as encrypted, but"
-                        + " does not begin as what ansible-vault writes`",
-                "`all: {hosts: {p: {ansible_become_user: ops}}}` | `h.yml:1:40: ansible_become_user must be root, since holdfast becomes no other user, not \"ops\"`",
+                "`all: {hosts: {p: {ansible_user: '{{ user }}'}}}` | `h.yml:1:33: ansible_user is a template with the undefined variable user`",
+                "`all: {hosts: {p: {ansible_user: !vault x}}}` | `h.yml:1:33: ansible_user is marked as encrypted but has no valid ansible-vault header`",
+                "`all: {hosts: {p: {ansible_become_user: ops}}}` | `h.yml:1:40: ansible_become_user must be root (the only user holdfast supports), not \"ops\"`",
                 "`all: {hosts: {p: {ansible_connection: docker}}}` | `h.yml:1:39: ansible_connection must be ssh or local, not \"docker\"`",
                 "`all: {hosts: {p: {ansible_become: maybe}}}` | `h.yml:1:35: ansible_become must be true or false, not \"maybe\"`",
                 "`all: {hosts: {'p;reboot': }}` | `h.yml:1:15: \"p;reboot\" must be RULE; a range is written pve[01:16]`",
                 "`all: {hosts: {10.0.0.300: }}` | `h.yml:1:15: \"10.0.0.300\" must be RULE; a range is written pve[01:16]`",
-                "`all: {hosts: {p: , p: }}` | `h.yml:1:20: the key \"p\" stands here twice: first on line 1`",
+                "`all: {hosts: {p: , p: }}` | `h.yml:1:20: the key \"p\" is listed twice: first on line 1`",
                 "`all: {hosts: [p]}` | `h.yml:1:14: hosts is a map: write each name with a colon and no dash, such as \"pve1:\", not a list`",
                 "`all: {host: {p: }}` | `h.yml:1:7: \"host\" is not part of a group: it can be hosts, children or vars; did you mean \"hosts\"?`",
                 "`all: {children: {a: {children: {b: {children: {a: }}}}}, hosts: {p: }}` | `h.yml:1:48: the groups go round in a circle: b → a → b; remove one of these children`",
@@ -51,7 +49,7 @@ final class MistakesTest {
                 "`all: {hosts: {p: 3}}` | `h.yml:1:18: the variables of the host p must be a map of names and values, not a whole number`",
                 "`plugin: aws_ec2` | `h.yml:1:1: this configures an inventory plugin`",
                 "`[p]` | `h.yml:1:1: an inventory is a map of groups such as all:, not a list`",
-                "`all:` | `h.yml: the inventory is empty: name at least one host under hosts:`",
+                "`all:` | `h.yml: the inventory is empty: add at least one host under \"hosts:\"`",
             })
     void aMistakeInYamlIsTold(String yaml, String message) throws IOException {
         String expected = message.replace("RULE", Draft.HOST_RULE);
@@ -66,11 +64,11 @@ final class MistakesTest {
             value = {
                 "`[g]\\np\\np` | `h.ini:3:1: the host p stands in the group g twice: first on line 2`",
                 "`[g]\\np oops` | `h.ini:2:3: after the host's name comes key=value, not \"oops\"`",
-                "`[g]\\np a=\"b` | `h.ini:2:1: the quote \" is not closed on this line`",
+                "`[g]\\np a=\"b` | `h.ini:2:1: the quote \") on this line`",
                 "`[g]\\np\\n[h:children]\\ngg` | `h.ini:4:1: there is no group gg; did you mean \"g\"?; a group begins with [gg]`",
                 "`[g]\\np\\n[x:vars]\\na=1` | `h.ini:3:2: there is no group x; did you mean \"g\"?; a group begins with [x]`",
                 "`[g:var]\\np` | `h.ini:1:1: [g:var] is not a section: it can be [g], [g:children] or [g:vars]; did you mean \"vars\"?`",
-                "`[a b]\\np` | `h.ini:1:1: \"[a b]\" is not a section: write [group] or [group:vars]`",
+                "`[a b]\\np` | `h.ini:1:1: \"[a b]\" is not a valid section header: use [group] or [group:vars]`",
                 "`[g]\\np\\n[g:vars]\\nansible_user ops` | `h.ini:4:1: under [g:vars] each line is key=value`",
                 "`p ansible_user='o p'` | `h.ini:1:16: ansible_user must be a user's name`",
                 "`p\\n[all:vars]\\nansible_user = \"a\\\\nb\"` | `h.ini:3:16: ansible_user must be a user's name`",
@@ -111,8 +109,8 @@ final class MistakesTest {
     @Test
     void missingSourcesAreTold() {
         assertThat(fails(List.of("/nowhere/hosts")))
-                .isEqualTo("/nowhere/hosts: no such inventory file or directory;"
-                        + " for a list of hosts write \"/nowhere/hosts,\"");
+                .isEqualTo(
+                        "/nowhere/hosts: no such inventory file or directory; for a host list, add a trailing comma: \"/nowhere/hosts,\"");
     }
 
     @Test

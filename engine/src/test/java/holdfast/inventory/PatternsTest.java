@@ -79,11 +79,11 @@ final class PatternsTest {
                 "all:!canari | `--limit: no host or group matches \"canari\"; did you mean \"canary\"?`",
                 "zzzz* | `--limit: no host or group matches \"zzzz*\"`",
                 "b[1] | `--limit: no host or group matches \"b\"; did you mean \"b1\"?`",
-                "prod:&eu,c1 | `--limit: no host or group matches \"prod:&eu\": in a list with commas a colon parts nothing, write commas only`",
+                "prod:&eu,c1 | `--limit: no host or group matches \"prod:&eu\": do not mix colons and commas as separators`",
                 "prod[3] | `--limit: \"prod[3]\" lies outside: prod has 3 hosts, [0] to [2]`",
                 "none | `--limit: the group none has no hosts`",
                 "~[ | `--limit: \"~[\" is not a regular expression: Unclosed character class`",
-                "prod:! | `--limit: a pattern is empty: a name must follow \"!\" or \"&\"`",
+                "prod:! | `--limit: empty pattern: \"!\" and \"&\" must be followed by a name`",
             })
     void whatNamesNothingIsTold(String pattern, String message) {
         Problems problems = new Problems();

@@ -54,15 +54,10 @@ final class SelectionTest {
             delimiter = '|',
             value = {
                 "{ansible_connection: winrm} | h.yml:9:37: ansible_connection must be ssh or local, not \"winrm\"",
-                "{ansible_host: '{{ gone }}'} | h.yml:9:31: ansible_host is a template with the variable gone, which"
-                        + " is not set",
-                "{ansible_host: 'ENC[AES256_GCM,data:x]'} | h.yml:9:31: ansible_host is encrypted with SOPS, which is"
-                        + " not opened here: write it in plain text",
-                "{ansible_port: 22, ansible_port: 23} | h.yml:9:35: the key \"ansible_port\" stands here twice: first"
-                        + " on line 9",
-                "{ansible_host: 192.0.2.1}\\n"
-                        + "        other: {ansible_host: 192.0.2.2} | h.yml:10:9: the key \"other\" stands here twice:"
-                        + " first on line 9",
+                "{ansible_host: '{{ gone }}'} | h.yml:9:31: ansible_host is a template with the undefined variable gone",
+                "{ansible_host: 'ENC[AES256_GCM,data:x]'} | h.yml:9:31: ansible_host is encrypted with SOPS, which is not supported: use a plain-text value",
+                "{ansible_port: 22, ansible_port: 23} | h.yml:9:35: the key \"ansible_port\" is listed twice: first on line 9",
+                "{ansible_host: 192.0.2.1}\\n        other: {ansible_host: 192.0.2.2} | h.yml:10:9: the key \"other\" is listed twice: first on line 9",
             })
     void aHostThatCannotBeUsedIsToldOfThatHostAlone(String vars, String why) throws IOException {
         Inventory inventory = load(FLEET.formatted(vars.replace("\\n", "\n")));
@@ -90,8 +85,7 @@ final class SelectionTest {
                 "{ansible_port: x} | h.yml:9:31: ansible_port must be a number",
                 "{holdfast: {sshd: {rootlogin: no}}} | h.yml:9:35: unknown key holdfast.sshd.rootlogin",
                 "\\n        'a b': | h.yml:10:9: \"a b\" must be a host name",
-                "{holdfast: {profile: baseline, profile: enhanced}} | h.yml:9:47: the key \"profile\" stands here"
-                        + " twice",
+                "{holdfast: {profile: baseline, profile: enhanced}} | h.yml:9:47: the key \"profile\" is listed twice",
             })
     void whatAPersonHasToMendIsToldOnlyWhereItIsSelected(String vars, String why) throws IOException {
         Inventory inventory = load(FLEET.formatted(vars.replace("\\n", "\n")));
@@ -189,7 +183,7 @@ final class SelectionTest {
 
         assertThat(catchThrowableOfType(ProblemsException.class, () -> inventory.select(pattern)))
                 .hasMessageMatching(
-                        "(?s).*h.yml:1:\\d+: (\"host\" is not part of a group|the key .* stands here twice).*");
+                        "(?s).*h.yml:1:\\d+: (\"host\" is not part of a group|the key .* is listed twice).*");
         assertThat(inventory.select("prod:!a")).hasSize(1);
     }
 
@@ -201,7 +195,7 @@ final class SelectionTest {
         assertThat(inventory.notices())
                 .singleElement()
                 .asString()
-                .endsWith("the key \"app\" stands here twice: first on line 9; the last one counts");
+                .endsWith("the key \"app\" is listed twice: first on line 9; the last one counts");
     }
 
     @Test
@@ -293,7 +287,7 @@ final class SelectionTest {
 
         assertThat(host.access().host()).isEmpty();
         assertThat(host.unusable().orElse(""))
-                .endsWith("ansible_host needs %s, which only Ansible has"
+                .endsWith("ansible_host needs %s, which is only defined when Ansible runs"
                         .formatted(
                                 expression.equals("way")
                                         ? "hostvars"
@@ -341,7 +335,7 @@ final class SelectionTest {
         }
 
         assertThat(load(yaml + "}}").hosts().getFirst().unusable().orElse(""))
-                .endsWith("which is a template that gives far too much text");
+                .endsWith("which is a template whose output is too long");
         assertThat(load(yaml.toString().replace("v60: ops", "v60: ''") + "}}")
                         .hosts()
                         .getFirst()
@@ -371,7 +365,7 @@ final class SelectionTest {
                 new Surroundings(dir, name -> Optional.of("hunter2"), AnsibleConfig.NONE, new Vault(List.of())));
 
         assertThat(catchThrowableOfType(ProblemsException.class, inventory::strict))
-                .hasMessageEndingWith(rule + ", not what is secret here");
+                .hasMessageEndingWith(rule + ", not the configured value (hidden because it is secret)");
     }
 
     @Test
@@ -454,8 +448,8 @@ final class SelectionTest {
         Target target = inventory.hosts().getFirst().target(Login.NONE);
 
         assertThat(closed.unusable().orElse(""))
-                .endsWith("ansible_host is encrypted with ansible-vault: name the password's file with"
-                        + " --vault-password-file");
+                .endsWith(
+                        "ansible_host is encrypted with ansible-vault: specify the password file with --vault-password-file");
         assertThat(target.host()).isEqualTo("192.0.2.77");
         assertThat(target.user()).contains("ops");
         assertThat(inventory.notices()).isEmpty();
@@ -469,7 +463,8 @@ final class SelectionTest {
                 List.of(),
                 new Surroundings(dir, name -> Optional.empty(), AnsibleConfig.NONE, vault));
         assertThat(catchThrowableOfType(ProblemsException.class, wrong::select))
-                .hasMessageEndingWith("ansible_port must be a number from 1 to 65535, not what is secret here");
+                .hasMessageEndingWith(
+                        "ansible_port must be a number from 1 to 65535, not the configured value (hidden because it is secret)");
     }
 
     /** By {@code ansible-vault encrypt}: a password that is no YAML without quotes, and one with a blank in an INI file. */
@@ -581,7 +576,7 @@ final class SelectionTest {
 
         assertThat(relative(host.unusable().orElse("")))
                 .isEqualTo(
-                        "h.yml:7:19: ansible_user needs vault_login (h.yml:4:18), which is encrypted with ansible-vault: name the password's file with --vault-password-file");
+                        "h.yml:7:19: ansible_user needs vault_login (h.yml:4:18), which is encrypted with ansible-vault: specify the password file with --vault-password-file");
     }
 
     @Test

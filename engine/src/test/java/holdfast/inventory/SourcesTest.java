@@ -43,7 +43,7 @@ final class SourcesTest {
 
     private String refused() {
         try {
-            return "nothing is wrong: " + hosts();
+            return "no problems found: " + hosts();
         } catch (ProblemsException e) {
             return String.valueOf(e.getMessage()).replace(dir + "/", "");
         }
@@ -245,10 +245,9 @@ final class SourcesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "#!/bin/sh\\r\\n| cannot be started: its lines end with CR LF (saved on Windows?): save it with LF",
-                "#!/usr/bin/env sh\\r\\n| its lines end with CR LF (saved on Windows?): save it with LF",
-                "#!/no/python2 -u\\n"
-                        + "| cannot be started: its first line names /no/python2, and there is no such program here",
+                "#!/bin/sh\\r\\n| cannot be started: the script has Windows (CRLF) line endings: convert them to LF",
+                "#!/usr/bin/env sh\\r\\n| the script has Windows (CRLF) line endings: convert them to LF",
+                "#!/no/python2 -u\\n| cannot be started: the interpreter /no/python2 in its first line does not exist",
             })
     void aProgramThatCannotStartSaysWhy(String text, String message) throws IOException {
         Path program = write("cloud", text.replace("\\r", "\r").replace("\\n", "\n") + "# --list\n");
@@ -317,7 +316,7 @@ final class SourcesTest {
     void aTypographicQuoteThatHoldsNothingTogetherIsNamed() throws IOException {
         write("hosts", "[lab]\npve1 note=“one” more=“two words”\n");
 
-        assertThat(refused()).isEqualTo("hosts:2:1: the quote “ holds no words together: write \" or '");
+        assertThat(refused()).isEqualTo("hosts:2:1: the quote “ does not group words: use \" or '");
     }
 
     @Test

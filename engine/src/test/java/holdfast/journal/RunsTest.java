@@ -390,7 +390,7 @@ final class RunsTest {
     void aLinkInPlaceOfAJournalIsNotRead() throws IOException {
         Files.createDirectories(file().getParent());
         Files.createSymbolicLink(file(), Path.of("/etc/hostname"));
-        assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("not a plain file");
+        assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("not a regular file");
     }
 
     @Test
@@ -400,7 +400,7 @@ final class RunsTest {
             channel.position(Journal.LIMIT);
             channel.write(java.nio.ByteBuffer.wrap(new byte[] {'\n'}));
         }
-        assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("larger than 64 MiB");
+        assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("the file is larger than 64 MiB");
     }
 
     // ------------------------------------------------------------------ finding

@@ -102,7 +102,7 @@ final class BridgesTest {
     @Test
     void openVswitchIsNotUnderstood() {
         assertThat(nic(bridges(LINKS, VLANS), 109).reached())
-                .isEqualTo(Reading.unknown("tap109i0 is plugged into ovs-system, which is no bridge of the kernel"));
+                .isEqualTo(Reading.unknown("tap109i0 is connected to ovs-system, which is not a Linux bridge"));
         assertThat(nic(bridges(LINKS, VLANS), 110).reached()).isInstanceOf(Reading.Unknown.class);
     }
 

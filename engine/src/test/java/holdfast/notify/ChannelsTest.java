@@ -280,7 +280,7 @@ class ChannelsTest {
                 Clock.systemUTC());
         assertThatThrownBy(() -> channel.send(notice()))
                 .isInstanceOf(NotifyException.class)
-                .hasMessageContaining("no whole answer in time");
+                .hasMessageContaining("timed out waiting for the complete response");
     }
 
     @Test

@@ -112,9 +112,9 @@ class NotificationTest {
         assertThat(words(began)).containsExactly("pve1 newly failing time.skew");
         Run otherwise = day(2, node("pve1", finding("time.skew", Severity.MEDIUM, Status.FAIL, "far apart")));
         Notification changed = next(otherwise, began);
-        assertThat(words(changed)).containsExactly("pve1 fails in another way time.skew");
+        assertThat(words(changed)).containsExactly("pve1 changed time.skew");
         Notification ended = next(day(3, node("pve1", time(Status.PASS))), changed);
-        assertThat(words(ended)).containsExactly("pve1 does not fail any more time.skew");
+        assertThat(words(ended)).containsExactly("pve1 no longer failing time.skew");
         assertThat(words(next(day(4, node("pve1", time(Status.FAIL))), ended)))
                 .containsExactly("pve1 newly failing time.skew");
     }
@@ -145,9 +145,9 @@ class NotificationTest {
     void aCheckThatCannotBeToldForANightIsNotMended() {
         Notification zero = first(day(0, node("pve1", time(Status.FAIL))));
         Notification untold = next(day(1, node("pve1", time(Status.UNKNOWN))), zero);
-        assertThat(words(untold)).containsExactly("pve1 cannot be told any more time.skew");
+        assertThat(words(untold)).containsExactly("pve1 now unknown time.skew");
         Notification again = next(day(2, node("pve1", time(Status.FAIL))), untold);
-        assertThat(words(again)).containsExactly("pve1 can be told again time.skew");
+        assertThat(words(again)).containsExactly("pve1 no longer unknown time.skew");
     }
 
     @Test
@@ -207,7 +207,7 @@ class NotificationTest {
                         .events())
                 .isEmpty();
         Notification through = next(day(1, node("pve1", time(Status.PASS))), failed);
-        assertThat(words(through)).containsExactly("run runs go through again");
+        assertThat(words(through)).containsExactly("run run succeeded again");
     }
 
     /** A failure before anything was ever told is not the state that the fleet was in. */
@@ -215,7 +215,7 @@ class NotificationTest {
     void afterAFailedStartTheFirstRunIsStillTheFirst() {
         Notification failed = Notification.ofFailure("no inventory", Map.of(), ALL);
         Notification through = next(day(1, node("pve1", time(Status.FAIL))), failed);
-        assertThat(words(through)).containsExactly("run runs go through again");
+        assertThat(words(through)).containsExactly("run run succeeded again");
     }
 
     /** It still fails: nobody may read that it was mended. */
@@ -223,7 +223,7 @@ class NotificationTest {
     void aFailureThatIsWaivedIsNotToldAsMended() {
         Notification failing = first(day(0, node("pve1", root(Status.FAIL))));
         Notification waived = next(day(1, node("pve1", root(Status.WAIVED))), failing);
-        assertThat(words(waived)).containsExactly("pve1 waived, and fails as before sshd.root-login");
+        assertThat(words(waived)).containsExactly("pve1 waived sshd.root-login");
         assertThat(waived.events().get(0).message()).contains("ops", "2027-01-31", "until the move");
         assertThat(next(day(2, node("pve1", root(Status.WAIVED))), waived).events())
                 .isEmpty();

@@ -177,7 +177,7 @@ final class SmtpChannelTest {
                             "Return-path: <holdfast@example.com>",
                             "From: holdfast <holdfast@example.com>",
                             "To: ops@example.com",
-                            "Subject: holdfast: this is a test, and nothing has happened",
+                            "Subject: holdfast: test notification",
                             "Message-ID: <" + notice.id() + "@desk>");
             // Received over TLS, by somebody who had logged in.
             assertThat(mail.split("with esmtpsa", -1)).hasSize(3);

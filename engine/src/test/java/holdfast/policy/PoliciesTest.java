@@ -91,7 +91,8 @@ final class PoliciesTest {
         Problems problems = new Problems();
 
         assertThat(Policies.read(List.of(template, empty), problems).notices())
-                .containsExactly(template + " is empty: it sets nothing", empty + " is empty: it sets nothing");
+                .containsExactly(
+                        template + " is empty and sets no policy keys", empty + " is empty and sets no policy keys");
         assertThat(problems.list()).isEmpty();
     }
 
@@ -114,7 +115,7 @@ final class PoliciesTest {
         assertThat(problems.list())
                 .singleElement()
                 .asString()
-                .endsWith("not \"“no”\": the quote “ quotes nothing, write \" or '");
+                .endsWith("not \"“no”\": the quote “ is part of the value; use \" or '");
     }
 
     @Test
@@ -188,14 +189,14 @@ final class PoliciesTest {
                 "`firewall: {enabled: 2}` | `p:1:21: firewall.enabled must be true | false, not \"2\"`",
                 "`firewall: {admin_networks: [10.0.0.1/24]}` | `p:1:29: firewall.admin_networks: 10.0.0.1/24 has host bits set: write 10.0.0.0/24`",
                 "`firewall: {admin_networks: [10.0.0.0/33]}` | `p:1:29: firewall.admin_networks: \"10.0.0.0/33\" is not a network such as 10.0.0.0/24`",
-                "`certificates: {fail_days: 31}` | `p:1:27: certificates.fail_days (31) must not be more than certificates.warn_days (30)`",
+                "`certificates: {fail_days: 31}` | `p:1:27: certificates.fail_days (31) must not exceed certificates.warn_days (30)`",
                 "`cluster: {min_links: 9}` | `p:1:22: cluster.min_links must be a whole number from 1 to 8, not \"9\"`",
-                "`backup: {to: '/mnt/my nas'}` | `p:1:14: backup.to must be a directory such as /mnt/pve/nas/holdfast or root@backup.example.com:/srv/pve, or an empty text, not \"/mnt/my nas\"`",
-                "`backup: {recipients: [AGE-SECRET-KEY-1QQ]}` | `p:1:23: backup.recipients: this is a private key, which opens all copies: it belongs in no policy; age-keygen -y tells the public one`",
+                "`backup: {to: '/mnt/my nas'}` | `p:1:14: backup.to must be a directory such as /mnt/pve/nas/holdfast or root@backup.example.com:/srv/pve, or an empty string, not \"/mnt/my nas\"`",
+                "`backup: {recipients: [AGE-SECRET-KEY-1QQ]}` | `p:1:23: backup.recipients: this is a private key, which decrypts all backups and must not be in a policy; get the public key with age-keygen -y`",
                 "`waivers: [{check: a.b}]` | `p:1:11: waivers: this waiver lacks nodes, reason, owner, expires; all of check, nodes, reason, owner, expires are required`",
                 "`waivers: [{check: a.b, nodes: [x], reason: r, owner: o, expires: 2027-02-30}]` | `p:1:66: waivers.expires: there is no day 2027-02-30`",
                 "`waivers: [{check: a.b, nodes: [x], reason: r, owner: o, expires: soon}]` | `p:1:66: waivers.expires must be a date such as 2026-12-31, not \"soon\"`",
-                "`waivers: [{check: a.b, nodes: [], reason: r, owner: o, expires: 2027-01-01}]` | `p:1:31: waivers.nodes is empty: name the nodes, or write [\"*\"]`",
+                "`waivers: [{check: a.b, nodes: [], reason: r, owner: o, expires: 2027-01-01}]` | `p:1:31: waivers.nodes is empty: list the nodes, or use [\"*\"] for all nodes`",
                 "`waivers: {}` | `p:1:10: waivers must be a list of maps, each with check, nodes, reason, owner, expires, not a map`",
                 "`[sshd]` | `p:1:1: a policy is a map of keys such as sshd:, not a list`",
             })

@@ -51,7 +51,7 @@ final class SectionsTest {
         assertThat(sections.file("a")).isEqualTo(Reading.known(Optional.of("one\ntwo")));
         assertThat(sections.file("b")).isEqualTo(Reading.known(Optional.empty()));
         assertThat(sections.file("c")).isEqualTo(new Reading.Unknown<>("c: cat: broken (exit status 1)"));
-        assertThat(sections.file("e")).isEqualTo(new Reading.Unknown<>("e was not answered"));
+        assertThat(sections.file("e")).isEqualTo(new Reading.Unknown<>("e is missing from the output"));
         assertThat(sections.text("b")).isEqualTo(new Reading.Unknown<>("b does not exist"));
     }
 

@@ -57,7 +57,7 @@ final class ClusterFilesTest {
         ClusterFiles files = read(absent("corosync.conf") + absent("manager") + section("agents", ""));
         assertThat(files.corosyncConf()).isEqualTo(Reading.known(Optional.empty()));
         assertThat(files.highAvailability()).isEqualTo(Reading.known(HighAvailabilityTest.NOTHING));
-        assertThat(files.guests()).isEqualTo(Reading.unknown("vmlist was not answered"));
+        assertThat(files.guests()).isEqualTo(Reading.unknown("vmlist is missing from the output"));
     }
 
     @Test

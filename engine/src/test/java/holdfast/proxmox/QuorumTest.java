@@ -91,7 +91,8 @@ final class QuorumTest {
                 "corosync-stopped/quorumtool", "standalone-pve8/quorumtool", "standalone-pve9/corosync-quorumtool-s")) {
             assertThat(Quorum.read(
                             new Output(1, Transcripts.read(state + ".stdout"), Transcripts.read(state + ".stderr"))))
-                    .isEqualTo(new Reading.Unknown<Quorum>("corosync does not answer: Cannot initialize CMAP service"));
+                    .isEqualTo(
+                            new Reading.Unknown<Quorum>("corosync is not responding: Cannot initialize CMAP service"));
         }
     }
 

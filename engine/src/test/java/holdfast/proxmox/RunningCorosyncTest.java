@@ -88,7 +88,7 @@ final class RunningCorosyncTest {
     void aMapWithoutANodeListIsNone() {
         assertThatThrownBy(() -> CorosyncConf.parseMap("totem.secauth (str) = on\n"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("corosync's map has no node list");
+                .hasMessage("corosync-cmapctl returned no node list");
         assertThatThrownBy(() -> CorosyncConf.parseMap(Transcripts.corosync("corosync-stopped/corosync-cmapctl.err")))
                 .isInstanceOf(IllegalArgumentException.class);
     }

@@ -36,7 +36,7 @@ final class CephLossTest {
     void onlyAYesToAllIsAGo() {
         CephLoss yes = loss(YES, YES, "osd.2", "mon.pve2");
         assertThat(yes.decision()).isEqualTo(Decision.GO);
-        assertThat(yes.reasons()).containsExactly("Ceph can go on without mon.pve2, osd.2, osd.3");
+        assertThat(yes.reasons()).containsExactly("Ceph can tolerate losing mon.pve2, osd.2, osd.3");
         assertThat(yes.next()).isEmpty();
     }
 
@@ -48,8 +48,8 @@ final class CephLossTest {
         assertThat(mixed.decision()).isEqualTo(Decision.NO_GO);
         assertThat(mixed.reasons())
                 .containsExactly(
-                        "Ceph cannot go on without osd.2, osd.3: 93 PGs would become offline",
-                        "Ceph did not tell whether it can go on without mon.pve2: RADOS timed out");
+                        "Ceph cannot tolerate losing osd.2, osd.3: 93 PGs would become offline",
+                        "could not determine whether Ceph can tolerate losing mon.pve2: RADOS timed out");
     }
 
     @Test

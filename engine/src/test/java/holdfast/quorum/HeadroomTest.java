@@ -70,7 +70,8 @@ final class HeadroomTest {
         Headroom fits =
                 without("vm:1", "memory: 4096\n" + NFS, "vm:2", "memory: 8192\nnet0: virtio=x,bridge=vmbr0\n" + NFS);
         assertThat(fits.decision()).isEqualTo(Decision.GO);
-        assertThat(fits.reasons()).containsExactly("2 guests of pve2 need 12 GiB, and the others have 12 GiB free");
+        assertThat(fits.reasons())
+                .containsExactly("2 guests on pve2 need 12 GiB, and the other members have 12 GiB free");
     }
 
     @Test
@@ -83,7 +84,7 @@ final class HeadroomTest {
         assertThat(tight.reasons())
                 .containsExactly(
                         "2 guests of pve2 need 14 GiB, and the others have 16 GiB free: no room for vm:1",
-                        "pressed down by ballooning they need 4.0 GiB");
+                        "with ballooning, the guests need at least 4.0 GiB");
     }
 
     @Test
@@ -146,7 +147,9 @@ final class HeadroomTest {
         other("pve1", 8192, "vm:7", NFS, "vm:9", NFS);
         Headroom ruled =
                 without("vm:1", NFS, "vm:2", NFS, "vm:3", NFS, "vm:4", NFS, "vm:5", NFS, "vm:6", NFS, "vm:8", NFS);
-        assertThat(ruled.stranded()).containsOnlyKeys("vm:1", "vm:3", "vm:6").containsValue("a place by HA's rules");
+        assertThat(ruled.stranded())
+                .containsOnlyKeys("vm:1", "vm:3", "vm:6")
+                .containsValue("a placement that the HA rules allow");
         other("pve3", 8192);
         assertThat(without("vm:6", NFS).decision()).isEqualTo(Decision.GO);
     }
@@ -165,7 +168,7 @@ final class HeadroomTest {
         assertThat(Headroom.of(Map.of("pve2", Reading.unknown("no route")), others, excluded)
                         .reasons())
                 .containsExactly(
-                        "whether the guests of pve2 could run elsewhere is not known: pve2 did not tell which run there");
+                        "could not determine whether the guests on pve2 can run elsewhere: pve2 did not tell which run there");
         // /etc/pve hung after the rest was told.
         Reading<MemberLoad> half = MemberLoad.PROBE.read(new FakeSource()
                 .gives(
@@ -240,7 +243,7 @@ final class HeadroomTest {
         excluded.put("pve3", "in HA maintenance mode");
         assertThat(without("vm:1", NFS).decision()).isEqualTo(Decision.NO_GO);
         other("pve1", 256);
-        assertThat(without("vm:1", NFS).reasons()).contains("pve3 takes no guests: it is in HA maintenance mode");
+        assertThat(without("vm:1", NFS).reasons()).contains("pve3 cannot accept guests: it is in HA maintenance mode");
         other("pve1", 8192);
         assertThat(without("vm:1", NFS).decision()).isEqualTo(Decision.GO);
     }

@@ -46,18 +46,19 @@ final class VotesTest {
     void eightNodesSurviveTheLossOfThree() {
         Votes eight = of(8, Votes.Rules.NONE);
         assertThat(eight.without(from(6, 8)))
-                .isEqualTo(new Forecast(true, 5, 5, "5 of 8 votes would be left, 5 are needed", false));
+                .isEqualTo(new Forecast(true, 5, 5, "5 of 8 votes would remain, 5 are needed", false));
         assertThat(eight.without(from(5, 8)))
-                .isEqualTo(new Forecast(false, 4, 5, "4 of 8 votes would be left, 5 are needed", false));
+                .isEqualTo(new Forecast(false, 4, 5, "4 of 8 votes would remain, 5 are needed", false));
     }
 
     @Test
     void whoeverIsNotThereCannotBeLost() {
         Votes degraded = of(3, 2, Votes.Rules.NONE);
         assertThat(degraded.without(Set.of(3)).quorate()).isTrue();
-        assertThat(degraded.without(Set.of(3)).because()).isEqualTo("nothing is lost: none of them is there now");
+        assertThat(degraded.without(Set.of(3)).because())
+                .isEqualTo("no votes would be lost: the selected members are already absent");
         assertThat(degraded.without(Set.of(2, 3)).quorate()).isFalse();
-        assertThat(degraded.without(Set.of(1, 2)).because()).isEqualTo("no member would be left");
+        assertThat(degraded.without(Set.of(1, 2)).because()).isEqualTo("no member would remain");
     }
 
     /** corosync has no quorum without members, and nobody is there to miss it. */
@@ -90,7 +91,7 @@ final class VotesTest {
                 new Votes.Rules(true, true, false, 10_000, new TieBreaker.None()));
         assertThat(two.without(Set.of(1)))
                 .isEqualTo(new Forecast(
-                        true, 1, 1, "1 of 2 votes would be left, 1 is needed: two_node lets one member go on", false));
+                        true, 1, 1, "1 of 2 votes would remain, 1 is needed: two_node lets one member go on", false));
         assertThat(two.pillars()).isEmpty();
         assertThat(of(2, Votes.Rules.NONE).pillars())
                 .extracting(Votes.Pillar::label)
@@ -140,7 +141,7 @@ final class VotesTest {
         assertThat(six.oneByOne()).isTrue();
         assertThat(six.because())
                 .isEqualTo(
-                        "2 of 8 votes would be left, 5 are needed; one by one, with more than 10 seconds between, it would survive (last_man_standing)");
+                        "2 of 8 votes would remain, 5 are needed; one by one, with more than 10 seconds between, it would survive (last_man_standing)");
         assertThat(eight.without(from(2, 8)).oneByOne())
                 .as("from two to one only with a tie-breaker")
                 .isFalse();
@@ -164,7 +165,8 @@ final class VotesTest {
         Votes eight = of(8, rules(false, new TieBreaker.Lowest(1)));
         assertThat(eight.without(from(5, 8)).quorate()).isTrue();
         assertThat(eight.without(from(5, 8)).because())
-                .isEqualTo("4 of 8 votes would be left, just half: the tie-breaker is among them (auto_tie_breaker)");
+                .isEqualTo(
+                        "4 of 8 votes would remain, exactly half, including the tie-breaker node (auto_tie_breaker)");
         assertThat(eight.without(from(1, 4)).quorate()).isFalse();
         assertThat(eight.without(from(4, 8)).quorate()).isFalse();
     }
@@ -218,11 +220,11 @@ final class VotesTest {
     void ffsplitGivesItsVoteToAHalf() {
         Votes four = withDevice(4, new Votes.Device(1, Votes.Algorithm.FFSPLIT), Set.of(1, 2, 3, 4));
         assertThat(four.without(from(3, 4)))
-                .isEqualTo(new Forecast(
-                        true, 3, 3, "3 of 5 votes would be left, 3 are needed, with the QDevice's", false));
+                .isEqualTo(
+                        new Forecast(true, 3, 3, "3 of 5 votes would remain, 3 are needed, with the QDevice's", false));
         assertThat(four.without(from(2, 4)).because())
                 .isEqualTo(
-                        "1 of 5 votes would be left, 3 are needed; the QDevice gives its vote only to half of the members or more (ffsplit)");
+                        "1 of 5 votes would remain, 3 are needed; the QDevice gives its vote only to half of the members or more (ffsplit)");
     }
 
     @Test
@@ -237,7 +239,7 @@ final class VotesTest {
         Votes two = withDevice(2, new Votes.Device(1, Votes.Algorithm.FFSPLIT), Set.of(1));
         assertThat(two.without(Set.of(2)).quorate()).isTrue();
         assertThat(two.without(Set.of(1)).because())
-                .isEqualTo("1 of 3 votes would be left, 2 are needed; n2 does not count the QDevice's vote");
+                .isEqualTo("1 of 3 votes would remain, 2 are needed; n2 does not count the QDevice's vote");
         assertThat(two.pillars()).extracting(Votes.Pillar::name).containsExactly("n1");
     }
 

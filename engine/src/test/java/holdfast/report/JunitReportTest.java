@@ -50,7 +50,7 @@ final class JunitReportTest {
                 .contains("actual: what the node does about sshd.root-login")
                 .contains("evidence:\n  /etc/holdfast/sshd.root-login:12: Setting yes")
                 .contains("what mends it:\n  write the drop-in")
-                .contains("holdfast fix can mend it");
+                .contains("fixable with holdfast fix");
     }
 
     @Test
@@ -68,8 +68,8 @@ final class JunitReportTest {
         ReportTestCase failed = one(read(ReportSamples.reported()), "nodes.pve1", "certificate.expiry");
         assertThat(failed.hasFailure()).isTrue();
         assertThat(failed.getFailureMessage())
-                .startsWith("its waiver by Noor Haddad <noor@example.com> expired after 2026-10-31"
-                        + " (the new CA comes in October): ");
+                .startsWith(
+                        "waiver by Noor Haddad <noor@example.com> expired after 2026-10-31 (the new CA comes in October): ");
     }
 
     @Test

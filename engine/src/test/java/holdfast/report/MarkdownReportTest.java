@@ -39,14 +39,14 @@ final class MarkdownReportTest {
         assertThat(text)
                 .containsSubsequence(
                         "### What changed",
-                        "### Nodes that could not be read (1)",
-                        "### Waivers that need somebody (3)",
+                        "### Nodes that could not be checked (1)",
+                        "### Waivers that need attention (3)",
                         "### What fails (7)",
                         "| critical | `pve1` | `firewall.enabled` |",
                         "| high | `pve1` | `sshd.root-login` |",
                         "| low |",
-                        "### What could not be told (2)",
-                        "### What is accepted (1)",
+                        "### Unknown results (2)",
+                        "### Waived findings (1)",
                         "`time.synchronized`");
         assertThat(text).contains("its waiver by Noor Haddad <noor@example.com> expired after 2026-10-31");
     }
@@ -65,7 +65,7 @@ final class MarkdownReportTest {
         assertThat(text).contains("### What fails (" + fleet.run().count(Finding.Status.FAIL) + ")");
         assertThat(text)
                 .containsPattern("\n[0-9]+ more left out here for length; the other formats of the report have them");
-        assertThat(text).contains("### What is accepted (");
+        assertThat(text).contains("### Waived findings (");
         int shown = (int) text.substring(text.indexOf("### What fails"), text.indexOf("### What could not"))
                         .lines()
                         .filter(line -> line.startsWith("| ") && !line.startsWith("| severity"))

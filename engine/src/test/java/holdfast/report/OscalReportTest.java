@@ -68,10 +68,10 @@ final class OscalReportTest {
     @Test
     void whatWasNotToldIsSaid() {
         assertThat(result(ReportSamples.reported()).get("remarks").asString())
-                .startsWith("1 of 4 nodes could not be read, and nothing is known of them: pve3.")
-                .contains("findings could not be told");
+                .startsWith("1 of 4 nodes could not be read and were not assessed: pve3.")
+                .contains("findings unknown");
         assertThat(result(ReportSamples.clean()).get("remarks").asString())
-                .isEqualTo("Every selected node could be read. Every check could be told.");
+                .isEqualTo("All selected nodes were read. All checks were evaluated.");
     }
 
     @Test

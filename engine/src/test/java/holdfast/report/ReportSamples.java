@@ -42,7 +42,7 @@ public final class ReportSamples {
         Stream.of(
                         page(
                                 "sshd.root-login",
-                                "Root logs in over SSH only as the policy allows",
+                                "SSH root login complies with the policy",
                                 Severity.HIGH,
                                 false,
                                 "sshd_config(5) PermitRootLogin",
@@ -116,10 +116,10 @@ public final class ReportSamples {
                                 "corosync-cfgtool(8), corosync.conf(5)"),
                         page(
                                 "time.skew",
-                                "The members' clocks agree",
+                                "The clocks of the cluster members agree",
                                 Severity.HIGH,
                                 true,
-                                "pve-ha-manager: time stamps more than 2 s ahead count as drift"))
+                                "pve-ha-manager: timestamps more than 2 s ahead count as drift"))
                 .forEach(page -> pages.put(page.id(), page));
         return pages;
     }
@@ -227,7 +227,7 @@ public final class ReportSamples {
                         waiver("pveproxy.*", "pve*", "behind the reverse proxy", "Kim Berg", "2027-03-01"),
                         WaiverReview.State.UNNEEDED,
                         0,
-                        "matches no failure: what it accepted does not fail (any more)"),
+                        "not needed: the waived check does not fail"),
                 new WaiverReview(
                         waiver("sshd.root-logon", "pve1", "the backup needs root", "Noor Haddad", "2027-03-01"),
                         WaiverReview.State.UNMATCHED,
@@ -237,7 +237,7 @@ public final class ReportSamples {
                         waiver("time.offset", "pve3", "no network to the time servers", "Kim Berg", "2027-03-01"),
                         WaiverReview.State.UNTOLD,
                         0,
-                        "what it accepts was not asked, or could not be told"));
+                        "the waived check was not run, or its result is unknown"));
     }
 
     /**
@@ -245,8 +245,8 @@ public final class ReportSamples {
      * severity, two waivers at work of which one has expired, a check that cannot be told, one that does not apply.
      */
     public static Run run() {
-        String root = "root may log in with a password from 10.0.0.0/24: PermitRootLogin yes,"
-                + " /etc/ssh/sshd_config:33 (Proxmox writes it on join); no drop-in overrides it";
+        String root =
+                "root can log in with a password from 10.0.0.0/24: PermitRootLogin yes, /etc/ssh/sshd_config:33 (Proxmox writes it on join); no drop-in file overrides it";
         List<NodeResult> nodes = List.of(
                 node(
                         "pve1",

@@ -90,7 +90,7 @@ final class MergeTest {
         Finding pass = finding("a.b", Finding.Status.PASS, "2 members agree");
         assertThat(merged(pass, pass).status()).isEqualTo(Finding.Status.UNKNOWN);
         assertThat(merged(pass, pass).message()).contains("asked in different shards", "2 members agree");
-        Finding shared = finding("shared.b", Finding.Status.PASS, "no token is expired");
+        Finding shared = finding("shared.b", Finding.Status.PASS, "no API token has expired");
         assertThat(merged(shared, shared)).isEqualTo(shared);
     }
 

@@ -99,7 +99,7 @@ final class AliasTest {
         Machine here = new Machine("here", true, Optional.empty(), marks(Set.of(), "id", "boot", "pve1"));
         assertThat(among(here, machine("a", KEY, "id", "boot", "pve1"), machine("b", KEY, "id", "boot", "pve1")))
                 .containsExactly(
-                        new Alias("here", "a", "machine-id and boot id"),
+                        new Alias("here", "a", "machine-id and boot ID"),
                         new Alias("b", "a", "host key and machine-id"));
         assertThat(among(here, machine("a", KEY, "id", "", "pve1"))).isEmpty();
     }

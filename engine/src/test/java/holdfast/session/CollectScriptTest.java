@@ -199,7 +199,7 @@ final class CollectScriptTest {
 
     @Test
     void aProbeThatHangsIsEndedAndHoldsNobodyBack() {
-        assertThat(unknown("e.hanging")).isEqualTo("it did not finish within 1 s");
+        assertThat(unknown("e.hanging")).isEqualTo("the command timed out after 1 s");
         // Had the script waited for the sleep, its own time limit would have ended it.
         assertThat(script.limit()).isLessThan(Duration.ofMinutes(5));
         assertThat(printed.exit()).isZero();
@@ -234,7 +234,7 @@ final class CollectScriptTest {
     void scriptsInPerlShareAnInterpreterAndNothingElse() {
         assertThat(known("p.perl")).isEqualTo(new Output(3, AWKWARD + "||2", "oops"));
         assertThat(known("q.dying")).isEqualTo(new Output(255, "partly", "no such thing\n"));
-        assertThat(unknown("r.hanging")).isEqualTo("it did not finish within 1 s");
+        assertThat(unknown("r.hanging")).isEqualTo("the command timed out after 1 s");
         assertThat(known("s.flood").truncated()).isTrue();
         assertThat(known("t.own-variables").stdout()).isEqualTo("none");
         assertThat(known("u.wrong")).satisfies(output -> {
@@ -290,7 +290,7 @@ final class CollectScriptTest {
                 } else {
                     assertThat(reading)
                             .as("%s, cut at %d", name, at)
-                            .isEqualTo(new Reading.Unknown<Output>("its answer was cut off"));
+                            .isEqualTo(new Reading.Unknown<Output>("the probe's output was truncated"));
                 }
             });
         }
@@ -340,7 +340,7 @@ final class CollectScriptTest {
         assertThat(parse(script, framed.getBytes(StandardCharsets.UTF_8))
                         .answers()
                         .get("a.plain"))
-                .isEqualTo(new Reading.Unknown<Output>("its answer was cut off"));
+                .isEqualTo(new Reading.Unknown<Output>("the probe's output was truncated"));
     }
 
     @Test

@@ -165,7 +165,7 @@ final class SomeRuns {
         String own = check.hashCode() % 3 == 0 ? "node %d: ".formatted(node) : "";
         String message = own
                 + (fails
-                        ? "root may log in with a password from 10.0.0.0/24: PermitRootLogin yes"
+                        ? "root can log in with a password from 10.0.0.0/24: PermitRootLogin yes"
                         : "root does not log in with a password, whatever address it comes from");
         return new Finding(
                 check,

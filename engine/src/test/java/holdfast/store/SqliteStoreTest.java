@@ -113,7 +113,7 @@ final class SqliteStoreTest extends StoreContract {
         assertThatThrownBy(() -> Store.open(new StoreAddress.File(link), state)).hasMessageContaining("symbolic link");
         assertThat(state.resolve("elsewhere.db")).doesNotExist();
         assertThatThrownBy(() -> Store.open(new StoreAddress.File(Files.createDirectory(state.resolve("d"))), state))
-                .hasMessageContaining("not a plain file");
+                .hasMessageContaining("not a regular file");
     }
 
     @Test

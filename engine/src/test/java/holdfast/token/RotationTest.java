@@ -104,7 +104,7 @@ final class RotationTest {
                 .isTrue();
         Rotation.Readiness early = readiness(calls("old", "192.0.2.9", ASKS, 500, 5000, 14, 5), moved);
         assertThat(early.ready()).isFalse();
-        assertThat(early.because()).contains("every 300 s at the most", "can go from 2026-11-16T12:01:00Z on");
+        assertThat(early.because()).contains("at intervals of up to 300 s", "can go from 2026-11-16T12:01:00Z on");
     }
 
     /** One asks every minute and has moved; one comes every hour and has not. */
@@ -241,8 +241,7 @@ final class RotationTest {
                 .contains("ci@pve lacks on /: VM.Backup")
                 .contains("LC_ALL=C.UTF-8 pveum acl modify '/' --users 'ci@pve' --roles 'PVEVMUser'");
         TokenRequest past = new TokenRequest(token, 31536000, true, TokenNote.of(""), List.of());
-        assertThat(past.against(permissions, 1800000000L))
-                .containsExactly("it would expire on 1971-01-01, which is over");
+        assertThat(past.against(permissions, 1800000000L)).containsExactly("the expiry date 1971-01-01 is in the past");
         TokenRequest nobody = new TokenRequest(Principal.token("x@pve!t1"), 0, true, TokenNote.of(""), List.of());
         assertThat(nobody.against(permissions, 1000)).singleElement().asString().startsWith("there is no user x@pve");
     }
@@ -274,8 +273,8 @@ final class RotationTest {
         TokenCalls.Kind moved = calls("new", "203.0.113.10", ASKS, 5, 25, 1, 5);
         assertThat(readiness(forwarded, calls("old", "203.0.113.10", ASKS, 5, 30, 1, 5), moved)
                         .because())
-                .contains("from 203.0.113.10 (forwarded by the member 192.0.2.11)");
+                .contains("from 203.0.113.10 (forwarded by member 192.0.2.11)");
         assertThat(readiness(forwarded, moved).because())
-                .contains("from the member 192.0.2.11 or a client whose call it forwarded");
+                .contains("from member 192.0.2.11 or a client whose request it forwarded");
     }
 }

@@ -29,7 +29,7 @@ final class ConfusablesTest {
                 "`a: 1\\nb_: 2` | `f:2:2: a no-break space after the name`",
                 "`a: {b:_1}` | `f:1:7: a no-break space after the colon`",
                 "`a:\\n  - b:_1` | `f:2:7: a no-break space after the colon`",
-                "`a: “b: c”` | `f:1:4: the quote “ quotes nothing: write \" or '`",
+                "`a: “b: c”` | `f:1:4: the quote “ does not start a string: use \" or '`",
             })
     void whatOnlyLooksLikeASpaceOrAQuoteIsNamed(String text, String message) {
         assertThat(Yaml.read("f", text.replace("\\n", "\n").replace('_', '\u00a0'), problems))

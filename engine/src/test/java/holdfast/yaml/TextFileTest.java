@@ -57,6 +57,7 @@ final class TextFileTest {
     void utf16WithoutItsMarkIsNamed() {
         assertThat(decode("a: 1\n".getBytes(UTF_16LE))).isEmpty();
         assertThat(told())
-                .isEqualTo("f:1:2: a NUL byte: this is no text, or UTF-16 without its mark; save it as UTF-8");
+                .isEqualTo(
+                        "f:1:2: unexpected NUL byte (a binary file, or UTF-16 without a byte order mark); save the file as UTF-8");
     }
 }

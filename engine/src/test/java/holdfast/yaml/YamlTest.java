@@ -47,13 +47,13 @@ final class YamlTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "`a:\\n\\tb: 1` | `f:2:1: a tab cannot indent or separate here: YAML wants spaces`",
-                "`a: 1\\na: 2` | `f:2:1: the key \"a\" stands here twice: first on line 1`",
-                "`a: b: c` | `f:1:5: a second \": \" on this line: quote the value, or begin a new line`",
+                "`a:\\n\\tb: 1` | `f:2:1: tabs are not allowed here: YAML requires spaces`",
+                "`a: 1\\na: 2` | `f:2:1: the key \"a\" is listed twice: first on line 1`",
+                "`a: b: c` | `f:1:5: unexpected second \": \" on this line: quote the value, or start a new line`",
                 "`a: !!python/object:os.system x` | `f:1:4: the tag !!python/object:os.system is not read: remove it`",
                 "`a: !!javax.script.ScriptEngineManager [1]` | `f:1:4: the tag !!javax.script.ScriptEngineManager is not read: remove it`",
-                "`--- 1\\n--- 2` | `f:2:1: a second document begins here: only one is read, remove the \"---\"`",
-                "`&a [*a]` | `f:1:1: an alias that contains itself`",
+                "`--- 1\\n--- 2` | `f:2:1: only one YAML document is allowed: remove the \"---\" that starts a second one`",
+                "`&a [*a]` | `f:1:1: recursive aliases are not allowed`",
                 "`a: *nobody` | `f:1:4: undefined alias nobody`",
                 "`? [1]\\n: 2` | `f:1:3: a key must be plain text, not a list or map`",
                 "`<<: 1` | `f:1:5: \"<<\" merges maps, but this is a whole number`",
@@ -93,7 +93,7 @@ final class YamlTest {
         Path binary = Files.write(dir.resolve("binary"), new byte[] {(byte) 0xff, (byte) 0xfe, 0});
 
         assertThat(file(large)).endsWith("large: larger than 1048576 bytes: split it");
-        assertThat(file(binary)).endsWith("binary:1:1: broken UTF-16, or no text: save it as UTF-8");
+        assertThat(file(binary)).endsWith("binary:1:1: invalid UTF-16, or a binary file; save the file as UTF-8");
         assertThat(file(dir.resolve("missing"))).endsWith("missing: no such file");
         assertThat(file(dir)).endsWith(": not a regular file");
         assertThat(file(Path.of("/dev/zero"))).isEqualTo("/dev/zero: not a regular file");
@@ -120,7 +120,7 @@ final class YamlTest {
         assertThat(Json.read("j", "{\"a\": ", problems)).isEmpty();
         assertThat(Json.read("j", "[".repeat(100), problems)).isEmpty();
         assertThat(problems.list()).hasSize(3);
-        assertThat(problems.list().getFirst()).hasToString("j:1:10: the key \"a\" stands here twice");
+        assertThat(problems.list().getFirst()).hasToString("j:1:10: the key \"a\" is listed twice");
     }
 
     @Test

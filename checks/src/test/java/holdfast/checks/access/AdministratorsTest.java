@@ -19,7 +19,7 @@ final class AdministratorsTest {
                         "group:ops:alice@pve::\nacl:1:/:@ops,carol@corp:Administrator:\nacl:0:/:bob@pve,bob@pve!ci:Administrator:\n")
                 .failsAs(
                         Severity.HIGH,
-                        "administrators on / that the policy does not name: @ops (alice@pve), bob@pve, carol@corp, bob@pve!ci")
+                        "administrators on / that are not in access.administrators: @ops (alice@pve), bob@pve, carol@corp, bob@pve!ci")
                 .showing("@ops: Administrator on / by acl line 6 for @ops")
                 .advising("pveum acl delete '/' --groups 'ops' --roles 'Administrator'")
                 .advising("pveum acl delete '/' --tokens 'bob@pve!ci' --roles 'Administrator'")

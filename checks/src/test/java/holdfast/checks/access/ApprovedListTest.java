@@ -20,7 +20,7 @@ final class ApprovedListTest {
     void whatIsAsItWasApprovedPasses() {
         amongPeople(new ApprovedList(), "user:dan@pve:1:0::::::\nacl:1:/vms:alice@pve:PVEVMUser:\n")
                 .under(LIST)
-                .passes("5 users, 1 token and 1 ACL entry are as the access list has them")
+                .passes("5 users, 1 token and 1 ACL entry match the access list")
                 .neverPassesUnread()
                 .detectsMutations();
         amongPeople(new ApprovedList(), "").skips("the policy has no access list for this cluster");
@@ -34,9 +34,9 @@ final class ApprovedListTest {
                 .under(LIST)
                 .failsAs(
                         Severity.MEDIUM,
-                        "it differs from the access list: + user eve@pve, - user dan@pve, + token bob@pve!new, ~ acl PVEVMUser on /vms for alice@pve, + acl PVEVMUser on /vms/100 for bob@pve")
-                .showing("user.cfg line 5: user eve@pve: not in the list (enabled, never expires)")
-                .showing("user.cfg line 7: acl PVEVMUser on /vms for alice@pve: not below instead of counts below, too")
+                        "differences from the access list: + user eve@pve, - user dan@pve, + token bob@pve!new, ~ acl PVEVMUser on /vms for alice@pve, + acl PVEVMUser on /vms/100 for bob@pve")
+                .showing("user.cfg line 5: user eve@pve: not in the access list (enabled, never expires)")
+                .showing("user.cfg line 7: acl PVEVMUser on /vms for alice@pve: not below instead of propagated")
                 .advising("pveum user modify 'eve@pve' --enable 0")
                 .advising("pveum user token remove 'bob@pve' 'new'")
                 .advising("pveum acl delete '/vms/100' --users 'bob@pve' --roles 'PVEVMUser'");

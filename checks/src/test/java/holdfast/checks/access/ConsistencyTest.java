@@ -16,15 +16,15 @@ final class ConsistencyTest {
         FakeSource three =
                 wellKept().and("user:eve@pve:1:0::::::\n").member(3, 3).source();
         bench(new Consistency(), one, two, three)
-                .failsAs(Severity.HIGH, "pve3 shows another user.cfg than pve1, pve2")
+                .failsAs(Severity.HIGH, "pve3 has a different user.cfg than pve1, pve2")
                 .showing("pve3: datacenter.cfg absent, domains.cfg absent, user.cfg ");
         bench(new Consistency(), one, two)
-                .passesThoughUnread("2 members show the same user.cfg, domains.cfg and datacenter.cfg");
+                .passesThoughUnread("2 members have the same user.cfg, domains.cfg and datacenter.cfg");
         bench(new IdleUsers(), one, two, three)
-                .passesThoughUnread("pve3 shows another user.cfg: see access.consistency");
+                .passesThoughUnread("pve3 has a different user.cfg: see access.consistency");
         bench(new IdleUsers(), three, one.copy().silent("access.files", "it did not answer"))
                 .fails("eve@pve")
-                .showing("pve2 could not be asked (it did not answer)");
+                .showing("pve2 could not be queried (it did not answer)");
     }
 
     @Test
@@ -33,8 +33,9 @@ final class ConsistencyTest {
         FakeSource silent = wellKept().member(2, 2).source().silent("access.files", "it did not answer");
         bench(new IdleUsers(), one, silent)
                 .passesThoughUnread(
-                        "pve2 could not be asked (it did not answer), and /etc/pve is the same on all quorate members");
-        bench(new Consistency(), one, silent).cannotTell("the others agree, but pve2 could not be asked");
+                        "pve2 could not be queried (it did not answer), but all quorate members share /etc/pve");
+        bench(new Consistency(), one, silent)
+                .cannotTell("the other members have the same files, but pve2 could not be asked");
         bench(new IdleUsers(), silent).cannotTell("no member could tell: pve1: it did not answer");
     }
 }

@@ -45,11 +45,11 @@ final class DestructiveReachTest {
         among("acl:1:/:alice@pve:PVEVMAdmin,PVEDatastoreUser:\n")
                 .failsAs(
                         Severity.CRITICAL,
-                        "rights to delete or stop guests reach too far: alice@pve can delete all guests and their backups")
+                        "destructive permissions are too broad: alice@pve can delete all guests and their backups")
                 .showing("VM.Allocate on 3 of 3 guests by PVEVMAdmin on / by acl line 5; backups on local")
                 .advising("pveum acl delete '/' --users 'alice@pve' --roles 'PVEVMAdmin'")
                 .advising("access: { administrators: ['alice@pve'] }")
-                .refusesToMend("what they need instead stands in no access list");
+                .refusesToMend("no access list defines replacement permissions for these accounts");
     }
 
     @Test
@@ -80,7 +80,7 @@ final class DestructiveReachTest {
                                 .backups("vault pbs\n")
                                 .source())
                 .failsAs(Severity.HIGH, "alice@pve can delete all guests")
-                .showing("backups on vault, where the backup server lets the storage's user delete them");
+                .showing("backups on vault, if the backup server allows the storage's user to delete them");
     }
 
     @Test
@@ -129,7 +129,7 @@ final class DestructiveReachTest {
     @Test
     void anExceptionMakesNobodyHarmless() {
         among("acl:1:/vms:alice@pve:PVEVMAdmin:\nacl:1:/vms/100:alice@pve:NoAccess:\n")
-                .fails("alice@pve can delete guests all over the cluster")
+                .fails("alice@pve can delete guests across the cluster")
                 .showing("VM.Allocate on 2 of 3 guests");
     }
 
@@ -178,7 +178,7 @@ final class DestructiveReachTest {
     void aTokenStaysInItsScope() {
         among(CI)
                 .under(list("[/pool/ci]", "[]"))
-                .failsAs(Severity.HIGH, "bob@pve!ci can delete guests outside of its scope (/pool/ci)")
+                .failsAs(Severity.HIGH, "bob@pve!ci can delete guests outside its scope (/pool/ci)")
                 .showing("out of scope: 100, 101");
         among(CI).under(list("[/vms]", "[]")).passes();
         among(CI).under(list("[/pool/ci, /vms/100, /vms/101]", "[]")).passes();
@@ -202,15 +202,15 @@ final class DestructiveReachTest {
                         .extracting(change -> ((Change.Run) change).purpose())
                         .containsExactly(
                                 "add the entry PVEVMAdmin on /pool/ci for bob@pve!ci",
-                                "remove the entry PVEVMAdmin on /vms for bob@pve!ci"));
+                                "remove the ACL entry PVEVMAdmin on /vms for bob@pve!ci"));
     }
 
     @Test
     void aListThatGivesTheSameAgainMendsNothing() {
         among(CI)
                 .under(list("[/pool/ci]", "[ { path: /vms, subject: 'bob@pve!ci', role: PVEVMAdmin } ]"))
-                .refusesToMend("bob@pve!ci can delete guests outside of its scope (/pool/ci) all the same");
-        among(CI).under(list("[/pool/ci]", "[]")).refusesToMend("the access list gives nothing to bob@pve!ci");
+                .refusesToMend("bob@pve!ci can delete guests outside its scope (/pool/ci) all the same");
+        among(CI).under(list("[/pool/ci]", "[]")).refusesToMend("the access list grants no permissions to bob@pve!ci");
     }
 
     @Test
@@ -218,7 +218,7 @@ final class DestructiveReachTest {
         among("token:root@pam!ci:0:1::\nacl:1:/:root@pam!ci:Administrator:\n")
                 .under(list("[/pool/ci]", "[]"))
                 .failsAs(Severity.CRITICAL, "root@pam!ci can delete all guests and their backups")
-                .refusesToMend("root@pam!ci can give itself every right");
+                .refusesToMend("root@pam!ci can obtain all privileges");
     }
 
     @Test

@@ -14,7 +14,7 @@ final class DroppedLinesTest {
         amongPeople(new DroppedLines(), broken)
                 .failsAs(
                         Severity.LOW,
-                        "Proxmox VE ignores these parts of user.cfg: a line that is none of user, token, group, pool, role, acl, acl on /vms: there is no role 'NoSuchRole'")
+                        "Proxmox VE ignores these parts of user.cfg: line does not start with user, token, group, pool, role or acl, ACL entry on /vms: role 'NoSuchRole' does not exist")
                 .showing("user.cfg line 6");
         amongPeople(new DroppedLines(), "role:Old:VM.Monitor:\nacl:1:/vms:bob@pve!none:PVEVMUser:\n")
                 .passes();

@@ -12,7 +12,7 @@ final class ExpiredTokensTest {
     @Test
     void anExpiredTokenOfRootIsToldElsewhere() {
         bench(new RootTokens(), with("token:root@pam!mon:1700000000:0::\n").source())
-                .passes("root@pam has no API token that can be used");
+                .passes("root@pam has no unexpired API tokens");
         bench(new ExpiredTokens(), with("token:root@pam!mon:1700000000:0::\n").source())
                 .fails("root@pam!mon");
     }
@@ -20,7 +20,7 @@ final class ExpiredTokensTest {
     @Test
     void aTokenThatWasBornExpiredIsTold() {
         ofCi(new ExpiredTokens(), "token:ci@pve!run:31536000:1::\n")
-                .failsAs(Severity.LOW, "expired tokens are still there: ci@pve!run (it was never of use)")
+                .failsAs(Severity.LOW, "expired API tokens: ci@pve!run (it was never of use)")
                 .showing("token ci@pve!run expired on 1971-01-01: somebody took --expire for a length of time")
                 .advising("pveum user token remove 'ci@pve' 'run'");
     }

@@ -16,7 +16,7 @@ final class ExpiredUsersTest {
         bench(new ExpiredUsers(), with(left).source())
                 .failsAs(
                         Severity.LOW,
-                        "disabled or expired users that keep rights: eve@pve (disabled), fay@pve (expired on 2020-01-01)")
+                        "disabled or expired users that still have permissions: eve@pve (disabled), fay@pve (expired on 2020-01-01)")
                 .showing("user eve@pve keeps PVEVMUser on /vms (line 5), group ops (line 4), token ci (line 3)")
                 .advising("pveum user token remove 'eve@pve' 'ci'")
                 .advising("pveum user modify 'fay@pve' --groups ''");

@@ -13,7 +13,8 @@ final class GuestGrantsTest {
                         new GuestGrants(),
                         "acl:1:/vms/100:alice@pve:PVEVMUser:\nacl:1:/vms/101:alice@pve:PVEVMUser:\nacl:1:/vms/102:alice@pve:PVEVMUser:\n")
                 .failsAs(
-                        Severity.LOW, "the same role on one guest after the other: alice@pve has PVEVMUser on 3 guests")
+                        Severity.LOW,
+                        "roles assigned on individual guests instead of a pool: alice@pve has PVEVMUser on 3 guests")
                 .showing("/vms/100 (line 5), /vms/101 (line 6), /vms/102 (line 7)")
                 .advising(
                         "pveum pool add POOL && pveum pool modify POOL --vms 100,101,102 && pveum acl modify /pool/POOL --users 'alice@pve' --roles 'PVEVMUser' && pveum user permissions 'alice@pve' --path '/pool/POOL' --output-format json | grep -qF '\"VM.Audit\"' && pveum acl delete '/vms/100' --users 'alice@pve' --roles 'PVEVMUser' && pveum acl delete '/vms/101'");

@@ -12,8 +12,8 @@ final class IdleUsersTest {
     @Test
     void anEnabledUserWithoutARightIsTold() {
         bench(new IdleUsers(), alice("group:ops:alice@pve::\n").source())
-                .failsAs(Severity.LOW, "enabled users without any right: alice@pve")
-                .showing("user.cfg line 1: user alice@pve (@ops) has no privilege anywhere")
+                .failsAs(Severity.LOW, "enabled users without permissions: alice@pve")
+                .showing("user.cfg line 1: user alice@pve (@ops) has no privileges on any path")
                 .advising("pveum user modify 'alice@pve' --enable 0");
         bench(new IdleUsers(), alice("acl:1:/vms:alice@pve:NoAccess:\n").source())
                 .fails("alice@pve");
@@ -26,7 +26,7 @@ final class IdleUsersTest {
         String cfg = "token:alice@pve!run:0:1::\nacl:0:/vms/100:alice@pve!run:PVEVMUser:\n";
         bench(new IdleUsers(), alice(cfg).source()).passes();
         bench(new IdleUsers(), alice(cfg.replace("PVEVMUser", "NoAccess")).source())
-                .fails("enabled users without any right: alice@pve");
+                .fails("enabled users without permissions: alice@pve");
     }
 
     @Test

@@ -11,7 +11,7 @@ final class IneffectiveNoAccessTest {
     void aDeeperGrantDefeatsNoAccess() {
         amongPeople(new IneffectiveNoAccess(), "acl:1:/vms:alice@pve:NoAccess:\nacl:1:/vms/100:alice@pve:PVEVMUser:\n")
                 .failsAs(Severity.MEDIUM, "defeats: NoAccess on /vms for alice@pve (alice@pve on /vms/100)")
-                .showing("alice@pve may do something on /vms/100: PVEVMUser on /vms/100 by acl line 6")
+                .showing("alice@pve still has access to /vms/100: PVEVMUser on /vms/100 by acl line 6")
                 .showing("user.cfg line 5: NoAccess on /vms for alice@pve");
     }
 
@@ -39,7 +39,7 @@ final class IneffectiveNoAccessTest {
         amongPeople(
                         new IneffectiveNoAccess(),
                         "pool:p1::100::\nacl:1:/vms/100:alice@pve:NoAccess:\nacl:1:/pool/p1:alice@pve:PVEVMUser:\n")
-                .passes("1 NoAccess entry holds");
+                .passes("1 NoAccess entry is effective");
     }
 
     @Test

@@ -18,9 +18,12 @@ final class IneffectiveTokensTest {
 
     @Test
     void whatATokenIsGivenItsUserHasToHave() {
-        bench(new IneffectiveTokens(), wellKept().source()).passes("no token is given what its user lacks");
+        bench(new IneffectiveTokens(), wellKept().source())
+                .passes("no API token has an ACL entry that its user's permissions cancel out");
         with("acl:0:/vms/100:alice@pve!run:PVEVMUser:\n")
-                .failsAs(Severity.LOW, "tokens that are given what their users lack: alice@pve!run on /vms/100")
+                .failsAs(
+                        Severity.LOW,
+                        "token ACL entries that have no effect because the user lacks the privileges: alice@pve!run on /vms/100")
                 .showing(
                         "PVEVMUser on /vms/100 for alice@pve!run (not below), without effect: its user alice@pve has none")
                 .advising("pveum acl modify '/vms/100' --users 'alice@pve' --roles 'PVEVMUser' --propagate 0")

@@ -17,7 +17,7 @@ final class LockedSecondFactorTest {
     void withoutThePasswordsNobodyKnowsWhoCanLogIn() {
         bench(new SecondFactor(), alice(ADMINISTRATOR).unread("passwords").source())
                 .under("access: { without_second_factor: [root@pam] }")
-                .cannotTell("whether alice@pve can log in with a password could not be read");
+                .cannotTell("cannot determine whether alice@pve can log in with a password");
         for (Check<?> check : List.of(new SecondFactor(), new SecondFactorRecovery(), new LockedSecondFactor())) {
             bench(check, wellKept().unread("factors").source()).cannotTell("factors: cat: Input/output error");
         }
@@ -33,7 +33,7 @@ final class LockedSecondFactorTest {
                                                 .formatted(in(1), in(-1)))
                                 .source())
                 .failsAs(Severity.MEDIUM, "second factors are locked of: alice@pve, bob@pve")
-                .showing("user alice@pve: TOTP is refused until a recovery key was used")
+                .showing("user alice@pve: TOTP is locked until a recovery key is used")
                 .showing("user bob@pve: every second factor is refused until 2026-11-23T00:00:00Z")
                 .advising("pveum user tfa unlock 'bob@pve'");
     }

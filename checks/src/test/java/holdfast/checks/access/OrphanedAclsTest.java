@@ -18,7 +18,7 @@ final class OrphanedAclsTest {
                         "group:ops:alice@pve,ghost@pve::\nacl:1:/vms:gone@pve,@none:PVEVMUser:\nacl:1:/vms:bob@pve!none:PVEVMUser:\n")
                 .failsAs(
                         Severity.LOW,
-                        "rights that wait for what does not exist: PVEVMUser on /vms for gone@pve, PVEVMUser on /vms for @none, ghost@pve in @ops, acl on /vms: there is no token 'bob@pve!none'")
+                        "permissions that refer to nonexistent objects: PVEVMUser on /vms for gone@pve, PVEVMUser on /vms for @none, ghost@pve in @ops, ACL entry on /vms: token 'bob@pve!none' does not exist")
                 .showing("user.cfg line 6: PVEVMUser on /vms for gone@pve: there is no user gone@pve")
                 .advising("pveum user add 'gone@pve' --enable 0 && pveum user delete 'gone@pve'")
                 .advising("pveum group add 'none' && pveum group delete 'none'");
@@ -32,8 +32,8 @@ final class OrphanedAclsTest {
         "/storage/none, there is no storage none",
         "/access/groups/none, there is no group none",
         "/access/realm/none, there is no realm none",
-        "/access/realms/pve, Proxmox VE asks for no such path",
-        "/pools/prod, Proxmox VE asks for no such path",
+        "/access/realms/pve, the path is not valid in Proxmox VE",
+        "/pools/prod, the path is not valid in Proxmox VE",
         "/nodes/pve7, there is no node pve7",
         "/sdn/zones/green, there is no SDN zone green",
         "/sdn/zones/green/vnet1, there is no SDN zone green",
@@ -65,14 +65,14 @@ final class OrphanedAclsTest {
     })
     void entriesOnWhatIsThereAreNot(String path) {
         amongPeople(new OrphanedAcls(), "group:ops:::\npool:prod::::\nacl:1:%s:alice@pve:PVEVMUser:\n".formatted(path))
-                .passes("1 ACL entry, and what each speaks of exists");
+                .passes("1 ACL entry, none orphaned");
     }
 
     @Test
     void withoutTheListOfGuestsAnEntryOnOneIsNotAPass() {
         String entry = "user:alice@pve:1:0::::::\nacl:1:/vms/999:alice@pve:PVEVMUser:\n";
         bench(new OrphanedAcls(), with(entry).unread("guests").source())
-                .cannotTell("which guests exist could not be read: guests: cat: Input/output error");
+                .cannotTell("the list of guests could not be read: guests: cat: Input/output error");
         bench(
                         new OrphanedAcls(),
                         with(entry.replace("vms/999", "storage/x1"))

@@ -124,7 +124,7 @@ final class PveumFixTest {
                 .refusesToMend("the access list marks ci@pve!run as in_use");
         bench(new ExpiredTokens(), with(EXPIRED).source().fails("proxmox.certificates", 1, "it broke"))
                 .under("access: { lists: [ { cluster: other } ] }")
-                .refusesToMend("which access list is this cluster's cannot be told: it broke");
+                .refusesToMend("cannot determine which access list applies to this cluster: it broke");
     }
 
     @Test
@@ -136,7 +136,8 @@ final class PveumFixTest {
                 .mendedBy(steps -> {
                     assertThat(steps.changes()).hasSize(1);
                     assertThat(steps.notes())
-                            .contains("--revoke was given: ci@pve!run goes, though the access list marks it as in_use");
+                            .contains(
+                                    "--revoke was given: ci@pve!run will be removed despite in_use in the access list");
                 });
         bench(new ExpiredTokens(), with(EXPIRED).source())
                 .revokingInUse()
@@ -150,7 +151,7 @@ final class PveumFixTest {
         String cfg = "user:ci@pve:1:0::::::\ntoken: ci@pve!run : 0 :1::\n";
         Change.Run run = runs(bench(new TokenExpiry(), with(cfg).source())).get(0);
         String set = cfg.replace(" 0 ", Long.toString(in(365)));
-        assertThat(run.purpose()).isEqualTo("let the token ci@pve!run expire on 2027-11-22");
+        assertThat(run.purpose()).isEqualTo("set token ci@pve!run to expire on 2027-11-22");
         assertThat(calls(run.command(), cfg))
                 .isEqualTo("pveum [user] [token] [modify] [ci@pve] [run] [--expire] [%d] C\n".formatted(in(365)));
         assertThat(calls(run.command(), set)).isEmpty();
@@ -208,7 +209,7 @@ final class PveumFixTest {
         bench.mendedBy(
                 steps -> assertThat(steps.notes())
                         .containsExactly(
-                                "ci@pve!run keeps what the access list gives it, and loses rights on 2 paths: /pool/prod (VM.Audit, VM.Backup, VM.Config.CDROM and 7 more); /storage (Datastore.AllocateSpace, Datastore.Audit)"));
+                                "ci@pve!run keeps the permissions from the access list and loses privileges on 2 paths: /pool/prod (VM.Audit, VM.Backup, VM.Config.CDROM and 7 more); /storage (Datastore.AllocateSpace, Datastore.Audit)"));
     }
 
     @Test
@@ -224,7 +225,7 @@ final class PveumFixTest {
                 .mendedBy(
                         steps -> assertThat(steps.notes())
                                 .containsExactly(
-                                        "ci@pve!run gets copies of what ci@pve has (2 entries), and may what it may now; the next step is to narrow them"));
+                                        "ci@pve!run keeps its current permissions through a copy of the ACL of ci@pve (2 entries); narrow them afterwards"));
         // Done twice it changes nothing.
         assertThat(calls(runs.get(2).command(), OPEN.replace(":0:0:", ":0:1:"))).isEmpty();
     }
@@ -326,12 +327,12 @@ final class PveumFixTest {
         bench(new Administrators(), with(RULED).source())
                 .under("access: { lists: [ { users: [ { id: mallory@pve } ] } ] }")
                 .refusesToMend(
-                        "the access list gives nothing to mallory@pve; the access list does not know ci@pve!run");
+                        "the access list grants no permissions to mallory@pve; the access list does not know ci@pve!run");
         bench(new Administrators(), with(RULED).source())
                 .under(NARROW.replace(
                         "/vms, subject: mallory@pve, role: PVEVMAdmin", "/, subject: mallory@pve, role: Administrator"))
                 .refusesToMend(
-                        "the access list gives Administrator to mallory@pve on /, and access.administrators does not name it");
+                        "the access list grants Administrator on / to mallory@pve, which is not in access.administrators");
     }
 
     @Test
@@ -353,7 +354,7 @@ final class PveumFixTest {
     void theLastWhoCanLogInStaysAnAdministrator() {
         bench(new Administrators(), with(RULED + "user:root@pam:0:0::::::\n").source())
                 .under(NARROW)
-                .refusesToMend("nobody who can log in would be an administrator any more");
+                .refusesToMend("no administrator would be able to log in after the fix");
     }
 
     // ------------------------------------------------------------------ the access list
@@ -383,7 +384,7 @@ final class PveumFixTest {
                         "pveum [acl] [modify] [/vms] [--users] [ci@pve] [--roles] [Restart] [--propagate] [0] C",
                         "pveum [acl] [modify] [/pool/prod] [--users] [ci@pve] [--roles] [Look] C",
                         "pveum [acl] [delete] [/storage] [--users] [ci@pve] [--roles] [PVEDatastoreAdmin] C");
-        assertThat(runs.getLast().purpose()).isEqualTo("remove the entry PVEDatastoreAdmin on /storage for ci@pve");
+        assertThat(runs.getLast().purpose()).isEqualTo("remove the ACL entry PVEDatastoreAdmin on /storage for ci@pve");
         assertThat(undone(runs, CHANGED + "role:Look:VM.Audit:\n"))
                 .containsExactlyInAnyOrder(
                         "pveum [acl] [modify] [/storage] [--users] [ci@pve] [--roles] [PVEDatastoreAdmin] C",
@@ -392,8 +393,10 @@ final class PveumFixTest {
                         "pveum [role] [delete] [Look] C",
                         "pveum [role] [modify] [Restart] [--privs] [VM.Allocate,VM.Audit,VM.PowerMgmt] C")
                 .startsWith("pveum [acl] [modify] [/storage] [--users] [ci@pve] [--roles] [PVEDatastoreAdmin] C");
-        bench.mendedBy(steps -> assertThat(steps.notes())
-                .contains("PVEDatastoreAdmin on /storage for ci@pve goes: the list knows ci@pve without it"));
+        bench.mendedBy(
+                steps -> assertThat(steps.notes())
+                        .contains(
+                                "PVEDatastoreAdmin on /storage for ci@pve will be removed: the access list does not grant it to ci@pve"));
     }
 
     @ParameterizedTest
@@ -422,7 +425,8 @@ final class PveumFixTest {
                         "pveum [user] [token] [modify] [ci@pve] [run] [--privsep] [1] C");
         bench(new ApprovedList(), with(cfg.replace("run:0:", "run:1893456000:")).source())
                 .under(list)
-                .refusesToMend("token ci@pve!run is for a person: privilege separation, expires 2030-01-01 instead of");
+                .refusesToMend(
+                        "token ci@pve!run requires a manual change: privilege separation, expires 2030-01-01 instead of");
     }
 
     @Test
@@ -433,7 +437,7 @@ final class PveumFixTest {
                                 .source())
                 .under("access: { lists: [ { users: [ { id: ci@pve } ] } ] }")
                 .refusesToMend(
-                        "PVEVMUser on /vms for ci@pve is not in the list, and stays: the list has no entry at all");
+                        "PVEVMUser on /vms for ci@pve is not in the access list but cannot be removed: the access list has no ACL entries");
     }
 
     @Test
@@ -456,7 +460,8 @@ final class PveumFixTest {
         bench(new ApprovedList(), with("user:ci@pve:1:0::::::\n").source())
                 .under(
                         "access: { lists: [ { users: [ { id: ci@pve } ], roles: [ { name: Old, privileges: [VM.Config] } ] } ] }")
-                .refusesToMend("the list gives role Old privileges that this release does not know: VM.Config");
+                .refusesToMend(
+                        "role Old in the access list has privileges that this Proxmox VE version does not support: VM.Config");
     }
 
     // ------------------------------------------------------------------ orphans
@@ -637,7 +642,7 @@ final class PveumFixTest {
                 .mendedBy(
                         steps -> assertThat(steps.notes())
                                 .contains(
-                                        "Proxmox VE writes user.cfg anew without the 1 part that it does not understand: see access.dropped-lines and access.unknown-privileges"));
+                                        "Proxmox VE will rewrite user.cfg and drop 1 part that it cannot parse: see access.dropped-lines and access.unknown-privileges"));
     }
 
     @Test

@@ -26,8 +26,7 @@ final class RealmEncryptionTest {
                                         + (option.isEmpty() ? "" : "\t" + option + "\n"))
                                 .source())
                 .failsAs(
-                        Severity.HIGH,
-                        "realms whose passwords can be read or whose answers can be forged on the way: " + culprit)
+                        Severity.HIGH, "realms open to password interception or forged directory responses: " + culprit)
                 .advising("pveum realm modify 'corp' --mode ")
                 .advising(
                         option.equals("mode ldap+starttls")
@@ -45,6 +44,6 @@ final class RealmEncryptionTest {
                 .passes("corp: ldaps, verified")
                 .neverPassesUnread()
                 .detectsMutations();
-        bench(new RealmEncryption(), alice("").source()).skips("no realm asks a directory server");
+        bench(new RealmEncryption(), alice("").source()).skips("no LDAP or AD realm is configured");
     }
 }

@@ -14,7 +14,7 @@ final class RootDailyUseTest {
     @Test
     void rootEveryDayIsToldWithItsAddresses() {
         bench(new RootDailyUse(), wellKept().log(log("root@pam")).source())
-                .failsAs(Severity.LOW, "root@pam was used on 11 of 11 days of the access log, from 192.0.2.77")
+                .failsAs(Severity.LOW, "the access log shows root@pam in use on 11 of 11 days, from 192.0.2.77")
                 .showing("2026-11-20: root@pam from 192.0.2.77");
         bench(
                         new RootDailyUse(),
@@ -31,9 +31,9 @@ final class RootDailyUseTest {
     @Test
     void rootEveryDayOnOneMemberIsToldThoughAnotherIsSilent() {
         FakeSource busy = wellKept().member(1, 2).log(log("root@pam")).source();
-        FakeSource silent = wellKept().member(2, 2).source().silent("access.log", "it did not finish within 20 s");
+        FakeSource silent = wellKept().member(2, 2).source().silent("access.log", "the command timed out after 20 s");
         bench(new RootDailyUse(), busy, silent).fails("root@pam was used on 11 of 11 days");
         bench(new RootDailyUse(), wellKept().member(1, 2).source(), silent)
-                .cannotTell("the access log of pve2 (it did not finish within 20 s) could not be read");
+                .cannotTell("the access log of pve2 (the command timed out after 20 s) could not be read");
     }
 }

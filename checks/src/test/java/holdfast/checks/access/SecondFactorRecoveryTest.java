@@ -19,7 +19,7 @@ final class SecondFactorRecoveryTest {
                 .failsAs(
                         Severity.MEDIUM,
                         "the only administrator with a second factor has too few recovery keys left: alice@pve (2 recovery keys)")
-                .showing("user alice@pve: totp, recovery; 2 recovery keys are left")
+                .showing("user alice@pve: totp, recovery; 2 recovery keys left")
                 .advising("pveum user tfa delete 'alice@pve'");
         bench(
                         new SecondFactorRecovery(),
@@ -29,7 +29,7 @@ final class SecondFactorRecoveryTest {
                         new SecondFactorRecovery(),
                         alice(ADMINISTRATOR).factors(totp.formatted(0)).source())
                 .under("access: { without_second_factor: [root@pam] }")
-                .passes("2 administrators can help each other");
+                .passes("2 administrators can restore each other's access");
         bench(new SecondFactorRecovery(), SomeAccess.fresh().source()).skips("no administrator has a second factor");
     }
 }

@@ -13,7 +13,7 @@ final class SecondFactorTest {
     @Test
     void aFreshNodeLacksASecondFactorOfRoot() {
         bench(new SecondFactor(), SomeAccess.fresh().source())
-                .failsAs(Severity.HIGH, "log in with a password alone: root@pam")
+                .failsAs(Severity.HIGH, "users without two-factor authentication: root@pam")
                 .showing("user root@pam, an administrator: no second factor")
                 .advising("access: { without_second_factor: [root@pam] }");
         bench(new SecondFactor(), SomeAccess.fresh().source())
@@ -28,7 +28,7 @@ final class SecondFactorTest {
     void anAdministratorWithAPasswordAloneIsTold() {
         bench(new SecondFactor(), alice(ADMINISTRATOR).source())
                 .under("access: { without_second_factor: [root@pam] }")
-                .fails("log in with a password alone: alice@pve")
+                .fails("users without two-factor authentication: alice@pve")
                 .advising("pveum user modify 'alice@pve' --enable 0");
     }
 
@@ -58,7 +58,7 @@ final class SecondFactorTest {
                 .passwords("alice\n");
         bench(new SecondFactor(), old.source())
                 .under("access: { without_second_factor: [root@pam] }")
-                .fails("log in with a password alone: alice@pve");
+                .fails("users without two-factor authentication: alice@pve");
         bench(new SecondFactor(), old.realms("pve: pve\n\ttfa type=oath\n").source())
                 .under("access: { without_second_factor: [root@pam] }")
                 .passes();
@@ -116,6 +116,6 @@ final class SecondFactorTest {
         bench(new SecondFactor(), alice(ADMINISTRATOR).factors(off).source())
                 .under("access: { without_second_factor: [root@pam] }")
                 .fails("alice@pve")
-                .showing("its second factors are switched off or used up");
+                .showing("all second factors are disabled or used up");
     }
 }

@@ -12,7 +12,7 @@ final class SelfElevationTest {
     @Test
     void aUserManagerOfAllUsersCanBecomeRoot() {
         amongPeople(new SelfElevation(), "acl:1:/access:alice@pve:PVEUserAdmin:\n")
-                .failsAs(Severity.HIGH, "can raise their own rights: alice@pve")
+                .failsAs(Severity.HIGH, "accounts that can escalate their privileges: alice@pve")
                 .showing(
                         "alice@pve: User.Modify on /access/groups (PVEUserAdmin on /access by acl line 5): it may make a token of any user, root@pam too")
                 .advising("pveum acl delete '/access' --users 'alice@pve' --roles 'PVEUserAdmin'");
@@ -21,7 +21,7 @@ final class SelfElevationTest {
     @Test
     void theGenuineGroupWithPveAdminCanToo() {
         bench(new SelfElevation(), genuine("pve9").source())
-                .fails("can raise their own rights: alice@pve")
+                .fails("accounts that can escalate their privileges: alice@pve")
                 .showing("PVEAdmin on / by acl line 15 for @ops");
     }
 
@@ -57,9 +57,9 @@ final class SelfElevationTest {
         String staff =
                 "user:dan@pve:0:0::::::\ngroup:staff:dan@pve::\nacl:1:/access/groups/staff:alice@pve:PVEUserAdmin:\nacl:1:/storage/local:dan@pve:PVEDatastoreUser:\n";
         amongPeople(new SelfElevation(), staff)
-                .fails("can raise their own rights: alice@pve")
+                .fails("accounts that can escalate their privileges: alice@pve")
                 .showing(
-                        "it may make a token of dan@pve, a member of that group who has Datastore.AllocateSpace on /storage/local, without privilege separation");
+                        "can create a token without privilege separation for dan@pve, a member of that group who has Datastore.AllocateSpace on /storage/local");
         amongPeople(new SelfElevation(), staff + "acl:1:/storage:alice@pve:PVEDatastoreAdmin:\n")
                 .passes();
         amongPeople(new SelfElevation(), staff.replace("dan@pve::", "alice@pve::"))
@@ -72,7 +72,7 @@ final class SelfElevationTest {
         amongPeople(new SelfElevation(), team).passes();
         amongPeople(new SelfElevation(), team + "acl:1:/access/realm/pve:alice@pve:PVEUserAdmin:\n")
                 .fails("alice@pve")
-                .showing("it may make a user of its own in that group, which has VM.Audit on /vms");
+                .showing("can create a user in that group, which has VM.Audit on /vms");
     }
 
     @Test
@@ -81,7 +81,7 @@ final class SelfElevationTest {
                 "group:team:::\nacl:1:/access/groups/team:alice@pve:PVEUserAdmin:\nacl:1:/access/realm/pve:alice@pve:PVEUserAdmin:\nacl:1:/vms:gone@pve:PVEVMUser:\n";
         amongPeople(new SelfElevation(), waiting)
                 .fails("alice@pve")
-                .showing("it may make the user gone@pve, who does not exist and for whom VM.Audit on /vms waits");
+                .showing("can create the nonexistent user gone@pve, which would inherit VM.Audit on /vms");
         amongPeople(new SelfElevation(), waiting.replace("gone@pve", "gone@corp"))
                 .passes();
     }
@@ -92,11 +92,11 @@ final class SelfElevationTest {
         amongPeople(new SelfElevation(), empty).passes();
         amongPeople(new SelfElevation(), empty + "acl:1:/access/realm/pve:alice@pve:PVEUserAdmin:\n")
                 .fails("alice@pve")
-                .showing("it may make a user of its own in that group of administrators");
+                .showing("can create a user in that group of administrators");
         amongPeople(
                         new SelfElevation(),
                         empty + "group:staff:bob@pve::\nacl:1:/access/groups/staff:alice@pve:PVEUserAdmin:\n")
-                .showing("it may put bob@pve into that group of administrators");
+                .showing("can add bob@pve to that group of administrators");
     }
 
     @Test
@@ -104,7 +104,7 @@ final class SelfElevationTest {
         amongPeople(new SelfElevation(), "role:Grant:Permissions.Modify,VM.Audit:\nacl:1:/vms:alice@pve:Grant:\n")
                 .fails("alice@pve")
                 .showing(
-                        "Permissions.Modify on /vms (Grant on /vms by acl line 6): it may give itself every role there");
+                        "Permissions.Modify on /vms (Grant on /vms by acl line 6): can grant itself any role on that path");
     }
 
     @Test
@@ -114,7 +114,7 @@ final class SelfElevationTest {
                         "role:Grant:Permissions.Modify:\npool:p1::100::\nacl:1:/pool/p1:alice@pve:Grant:\nacl:1:/vms/100:alice@pve:PVEVMUser:\n")
                 .fails("alice@pve")
                 .showing(
-                        "alice@pve: Permissions.Modify on /pool/p1 (Grant on /pool/p1 by acl line 7): it may give itself every role there")
+                        "alice@pve: Permissions.Modify on /pool/p1 (Grant on /pool/p1 by acl line 7): can grant itself any role on that path")
                 .notShowing("/vms/100");
     }
 
@@ -138,7 +138,7 @@ final class SelfElevationTest {
         amongPeople(new SelfElevation(), realm).passes();
         amongPeople(new SelfElevation(), realm + "acl:1:/:carol@corp:PVEAuditor:\n")
                 .fails("alice@pve")
-                .showing("it may point a realm at a server of its own, and log in as carol@corp");
+                .showing("can point a realm at another server and log in as carol@corp");
     }
 
     @Test

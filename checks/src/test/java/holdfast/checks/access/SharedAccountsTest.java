@@ -19,8 +19,8 @@ final class SharedAccountsTest {
         bench(
                         new SharedAccounts(),
                         with("user:%s@pam:1:0::::::\n".formatted(name)).source())
-                .failsAs(Severity.LOW, "may be shared by several people: %s@pam".formatted(name))
-                .showing("its name is not a person's");
+                .failsAs(Severity.LOW, "accounts that may be shared by several people: %s@pam".formatted(name))
+                .showing("generic account name");
     }
 
     @ParameterizedTest
@@ -52,7 +52,7 @@ final class SharedAccountsTest {
                         wellKept()
                                 .log(log("bob@pve").replace("end\n", uses + "end\n"))
                                 .source())
-                .fails("may be shared by several people: carol@pve")
+                .fails("accounts that may be shared by several people: carol@pve")
                 .showing("5 addresses on 2026-11-20: 198.51.100.1, 198.51.100.2");
         bench(
                         new SharedAccounts(),

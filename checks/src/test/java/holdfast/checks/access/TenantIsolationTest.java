@@ -32,7 +32,7 @@ final class TenantIsolationTest {
     void aTenantOnItsOwnPoolsStoragesAndPathsPasses() {
         bench(new TenantIsolation(), red("").source())
                 .under(TENANTS)
-                .passes("2 users and tokens of 1 tenant: no right reaches outside")
+                .passes("2 users and tokens in 1 tenant: no access outside the tenant")
                 .neverPassesUnread()
                 .detectsMutations();
     }
@@ -53,7 +53,7 @@ final class TenantIsolationTest {
     void aRightThatReachesOutsideIsTold(String entry, String culprit, String place) {
         bench(new TenantIsolation(), red(entry + "\n").source())
                 .under(TENANTS)
-                .failsAs(Severity.HIGH, "rights of tenants that reach outside: " + culprit)
+                .failsAs(Severity.HIGH, "tenant members with access outside their tenant: " + culprit)
                 .showing(place)
                 .advising("pveum acl delete");
     }
@@ -98,6 +98,6 @@ final class TenantIsolationTest {
     void anAdministratorAmongTheTenantsReachesEverything() {
         bench(new TenantIsolation(), red("").source())
                 .under("access: { tenants: [ { name: Red, members: [root@pam] } ] }")
-                .fails("root@pam of Red (everything)");
+                .fails("root@pam of Red (full access)");
     }
 }

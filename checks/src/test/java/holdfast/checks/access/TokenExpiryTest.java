@@ -14,7 +14,7 @@ final class TokenExpiryTest {
     @Test
     void aTokenThatNeverExpiresIsTold() {
         ofCi(new TokenExpiry(), "token:ci@pve!run:0:1::\n")
-                .failsAs(Severity.MEDIUM, "tokens that never expire, or later than in 365 days: ci@pve!run")
+                .failsAs(Severity.MEDIUM, "API tokens with no expiry date, or one more than 365 days away: ci@pve!run")
                 .advising("pveum user token modify 'ci@pve' 'run' --expire \"$(date -d '+365 days' +%s)\"");
     }
 
@@ -29,7 +29,7 @@ final class TokenExpiryTest {
 
     @Test
     void anExpiryBeyondAllDatesIsShownAsSuch() {
-        ofCi(new TokenExpiry(), "token:ci@pve!run:99999999999999999:1::\n").fails("a day after the year 9999");
+        ofCi(new TokenExpiry(), "token:ci@pve!run:99999999999999999:1::\n").fails("a date after the year 9999");
     }
 
     @Test

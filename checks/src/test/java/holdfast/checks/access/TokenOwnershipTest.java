@@ -10,7 +10,7 @@ final class TokenOwnershipTest {
     @Test
     void aTokenWithoutOwnerOrPurposeIsTold() {
         ofCi(new TokenOwnership(), "token:ci@pve!run:0:1:full token:\ntoken:ci@pve!two:0:1:owner=ops:\n")
-                .failsAs(Severity.LOW, "tokens without a known owner or purpose: ci@pve!run, ci@pve!two")
+                .failsAs(Severity.LOW, "API tokens without a recorded owner or purpose: ci@pve!run, ci@pve!two")
                 .showing("token ci@pve!run has no owner and purpose; its comment is 'full token'")
                 .showing("token ci@pve!two has no purpose")
                 .advising("--comment 'full token owner=NAME purpose=\"WHAT FOR\"'");

@@ -10,7 +10,9 @@ final class TokenPrivilegeSeparationTest {
     @Test
     void aTokenWithoutPrivilegeSeparationGetsTheEntriesOfItsUserProposed() {
         ofCi(new TokenPrivilegeSeparation(), "token:ci@pve!run:0:0::\nacl:0:/vms/100:ci@pve:PVEVMUser:\n")
-                .failsAs(Severity.HIGH, "tokens without privilege separation may all that their users may: ci@pve!run")
+                .failsAs(
+                        Severity.HIGH,
+                        "API tokens without privilege separation inherit all of their user's permissions: ci@pve!run")
                 .showing("user.cfg line 2: token ci@pve!run, privsep 0; its user has PVEVMUser on /vms/100 for ci@pve")
                 .advising("pveum acl modify '/vms/100' --tokens 'ci@pve!run' --roles 'PVEVMUser' --propagate 0")
                 .advising("pveum user token modify 'ci@pve' 'run' --privsep 1");

@@ -12,8 +12,8 @@ final class TokenRotationTest {
     @Test
     void aSecretThatIsTooOldIsTold() {
         ofCi(new TokenRotation(), "token:ci@pve!run:0:1:created=2025-01-01:\n")
-                .failsAs(Severity.MEDIUM, "tokens with secrets older than 365 days: ci@pve!run")
-                .showing("token ci@pve!run has its secret since 2025-01-01, 690 days");
+                .failsAs(Severity.MEDIUM, "API tokens with secrets older than 365 days: ci@pve!run")
+                .showing("token ci@pve!run: the secret dates from 2025-01-01 (690 days old)");
     }
 
     @Test
@@ -28,11 +28,11 @@ final class TokenRotationTest {
     @Test
     void aTokenWithoutADateIsNeverAPass() {
         ofCi(new TokenRotation(), "token:ci@pve!run:0:1:for the build:\n")
-                .failsAs(Severity.LOW, "nobody knows how old the secrets of these tokens are: ci@pve!run")
+                .failsAs(Severity.LOW, "API tokens with secrets of unknown age: ci@pve!run")
                 .advising("--comment 'for the build created=YYYY-MM-DD'");
         ofCi(new TokenRotation(), "token:ci@pve!run:0:1:rotated=2030-01-01:\n")
                 .failsAs(Severity.LOW, "nobody knows")
-                .showing("its date 2030-01-01 has not come yet");
+                .showing("the date 2030-01-01 is in the future");
     }
 
     @Test
@@ -50,7 +50,7 @@ final class TokenRotationTest {
                                 .source()
                                 .fails("proxmox.certificates", 45, "/etc/pve is not mounted"))
                 .under("access: { lists: [ { cluster: other } ] }")
-                .cannotTell("which access list is this cluster's cannot be told: /etc/pve is not mounted");
+                .cannotTell("cannot determine which access list applies to this cluster: /etc/pve is not mounted");
         bench(
                         new TokenRotation(),
                         with("user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:1::\n")
@@ -58,6 +58,6 @@ final class TokenRotationTest {
                                 .fails("proxmox.certificates", 45, "/etc/pve is not mounted"))
                 .under(
                         "access: { lists: [ { cluster: pve1, tokens: [ { id: 'ci@pve!run', created: 2026-11-01 } ] } ] }")
-                .passesThoughUnread("1 token has a secret of at most 365 days");
+                .passesThoughUnread("1 token has a secret at most 365 days old");
     }
 }

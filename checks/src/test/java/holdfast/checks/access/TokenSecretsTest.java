@@ -18,15 +18,15 @@ final class TokenSecretsTest {
                                 .source())
                 .failsAs(
                         Severity.MEDIUM,
-                        "user.cfg and token.cfg disagree about: ci@pve!run (no secret), ci@pve!old (a secret alone), gone@pve!x1")
+                        "API tokens that are in only one of user.cfg and token.cfg: ci@pve!run (no secret), ci@pve!old (a secret alone), gone@pve!x1")
                 .showing("user.cfg line 2: token ci@pve!run has no secret in token.cfg")
-                .showing("token.cfg: a secret for gone@pve!x1, which user.cfg does not have, nor its user")
+                .showing("token.cfg has a secret for gone@pve!x1, but the token is not in user.cfg, nor its user")
                 .advising("pveum user token add 'ci@pve' 'old' >/dev/null && pveum user token remove 'ci@pve' 'old'");
     }
 
     @Test
     void secretsThatCannotBeReadAreNotAPass() {
         bench(new TokenSecrets(), wellKept().unread("secrets").source())
-                .cannotTell("which tokens have a secret could not be read: secrets: cat: Input/output error");
+                .cannotTell("the token IDs in token.cfg could not be read: secrets: cat: Input/output error");
     }
 }

@@ -50,9 +50,9 @@ final class TokenSourcesTest {
         SomeAccess some = used("192.0.2.7 19", "203.0.113.9 20", "203.0.113.9 21");
         bench(new TokenSources(), some.source())
                 .under(from("192.0.2.0/24, '2001:db8::/32'"))
-                .failsAs(Severity.HIGH, "used from somewhere else: alice@pve!backup")
+                .failsAs(Severity.HIGH, "API tokens used from unexpected addresses: alice@pve!backup")
                 .showing(
-                        "used from 203.0.113.9 on 2026-11-21, and the access list has 192.0.2.0/24, 2001:db8:0:0:0:0:0:0/32")
+                        "used from 203.0.113.9 on 2026-11-21, but the access list allows only 192.0.2.0/24, 2001:db8:0:0:0:0:0:0/32")
                 .notShowing("192.0.2.7")
                 .advising("holdfast token trace 'alice@pve!backup'")
                 .advising("holdfast token revoke 'alice@pve!backup' --watch 10m")
@@ -70,7 +70,7 @@ final class TokenSourcesTest {
                                 .remembering(known(60, Map.of("192.0.2.7", 60)))
                                 .source())
                 .failsAs(Severity.MEDIUM, TOKEN)
-                .showing("used from 203.0.113.9 since 2026-11-20, and before only from 192.0.2.7");
+                .showing("used from 203.0.113.9 since 2026-11-20, but previously only from 192.0.2.7");
         bench(
                         new TokenSources(),
                         used("192.0.2.7 20")

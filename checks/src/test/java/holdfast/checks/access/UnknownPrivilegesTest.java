@@ -12,7 +12,9 @@ final class UnknownPrivilegesTest {
     @Test
     void aPrivilegeThatWentWithAReleaseIsTold() {
         amongPeople(new UnknownPrivileges(), "role:Console:VM.Console,VM.Monitor:\nacl:1:/vms:alice@pve:Console:\n")
-                .failsAs(Severity.MEDIUM, "roles with privileges that this release does not know: Console (VM.Monitor)")
+                .failsAs(
+                        Severity.MEDIUM,
+                        "roles with privileges that this Proxmox VE version does not support: Console (VM.Monitor)")
                 .showing("user.cfg line 5: role Console: VM.Monitor is not known; it gives VM.Console")
                 .advising("VM.GuestAgent.*")
                 .advising("pveum role modify 'Console' --privs 'VM.Console'");

@@ -14,7 +14,7 @@ final class UnusedRolesTest {
     @Test
     void aRoleThatNobodyHasIsTold() {
         amongPeople(new UnusedRoles(), "role:Idle:VM.Audit:\n")
-                .failsAs(Severity.LOW, "roles that no ACL entry uses: Idle")
+                .failsAs(Severity.LOW, "custom roles that no ACL entry uses: Idle")
                 .advising("pveum role delete 'Idle'");
         amongPeople(new UnusedRoles(), "role:Idle:VM.Audit:\n")
                 .under("access: { lists: [ { roles: [ { name: Idle, privileges: [VM.Audit] } ] } ] }")

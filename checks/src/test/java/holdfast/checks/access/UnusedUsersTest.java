@@ -23,8 +23,8 @@ final class UnusedUsersTest {
     void aUserThatTheLogDoesNotNameIsTold() {
         bench(new UnusedUsers(), wellKept().log(log("alice@pve", "carol@pve")).source())
                 .under(POLICY)
-                .failsAs(Severity.LOW, "not used for 5 days, or new: bob@pve")
-                .showing("user bob@pve: no use since 2026-11-12, from when on uses are known");
+                .failsAs(Severity.LOW, "accounts with no recorded use in the last 5 days: bob@pve")
+                .showing("user bob@pve: not used since records began on 2026-11-12");
     }
 
     @Test
@@ -84,7 +84,7 @@ final class UnusedUsersTest {
                                 .log(log("alice@pve").replace("end", "cut\nend"))
                                 .source())
                 .under(POLICY)
-                .cannotTell("the access log has more users and addresses than are counted");
+                .cannotTell("the access log has too many users and addresses to evaluate");
     }
 
     /** Ten days of log, and scans that remember so many more. */
@@ -113,7 +113,7 @@ final class UnusedUsersTest {
                         new UnusedUsers(),
                         remembering(100, Map.of("bob@pve", 95), Map.of("bob@pve", 100))
                                 .source())
-                .fails("not used for 90 days, or new: bob@pve")
+                .fails("accounts with no recorded use in the last 90 days: bob@pve")
                 .showing("user bob@pve: last used on 2026-08-19");
         bench(
                         new UnusedUsers(),

@@ -93,7 +93,7 @@ final class ClusterConfigTest {
     void withoutAPlaceTheFixAsksForOne() {
         Node.BARE
                 .bench()
-                .fails("nothing copies this node's configuration")
+                .fails("no job backs up this node's configuration")
                 .advising("backup: { to: 'root@backup.example.com:/srv/pve' }")
                 .refusesToMend("does not say where copies go");
     }
@@ -129,7 +129,8 @@ final class ClusterConfigTest {
         Node.copied("/mnt/pve/nas/holdfast", Duration.ofHours(50))
                 .troubled("/mnt/pve/nas/holdfast is full: 12 KiB are left, and the copy has 310")
                 .bench()
-                .fails("the last copy is 50 hours old; the last run failed: /mnt/pve/nas/holdfast is full");
+                .fails(
+                        "the last configuration backup is 50 hours old; the last run failed: /mnt/pve/nas/holdfast is full");
         Node.copied(ELSEWHERE, Duration.ofHours(26)).bench().fails("26 hours old");
         Node.copied(ELSEWHERE, Duration.ofHours(26))
                 .bench()
@@ -138,7 +139,7 @@ final class ClusterConfigTest {
         Node.BARE
                 .troubled("Host key verification failed.")
                 .bench()
-                .fails("no copy was made yet; the last run failed: Host key verification failed.");
+                .fails("no configuration backup has been made yet; the last run failed: Host key verification failed.");
     }
 
     @Test
@@ -174,14 +175,14 @@ final class ClusterConfigTest {
     @Test
     void aRecordOfACopyThatIsGoneIsNotBelieved() {
         Node copied = Node.copied("/mnt/pve/nas/holdfast", Duration.ofHours(3));
-        copied.there("gone").bench().fails("is not there any more");
-        copied.there("0").bench().fails("has 0 bytes there, and had 316506");
+        copied.there("gone").bench().fails("no longer exists");
+        copied.there("0").bench().fails("has 0 bytes instead of the original 316506");
         copied.there("away").bench().fails("the storage is not mounted");
         copied.hanging().bench().cannotTell("does not answer");
         Node.copied("/mnt/pve/nas/holdfast", Duration.ofHours(300))
                 .hanging()
                 .bench()
-                .fails("the last copy is 300 hours old");
+                .fails("the last configuration backup is 300 hours old");
         Node.copied(ELSEWHERE, Duration.ofDays(-400)).bench().fails("dated in the future");
     }
 
@@ -193,7 +194,7 @@ final class ClusterConfigTest {
                 .under(NAMED)
                 .fails("copies go to /mnt/usb, and the policy names " + ELSEWHERE);
         CheckBench copied = Node.copied("/mnt/usb", Duration.ofHours(3)).bench();
-        copied.under("backup: { to: /mnt/usb, keep: 30 }").fails("14 copies are kept, and the policy wants 30");
+        copied.under("backup: { to: /mnt/usb, keep: 30 }").fails("14 backups are retained, but the policy requires 30");
         copied.under("backup: { to: /mnt/usb, recipients: [%s] }".formatted("A".repeat(40)))
                 .fails("copies are not encrypted");
     }

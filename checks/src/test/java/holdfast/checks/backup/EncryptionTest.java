@@ -36,7 +36,7 @@ final class EncryptionTest {
     @Test
     void theKeyHasToBeElsewhereToo() {
         BackupNode node = new BackupNode(1).server("pbs", "2001:db8::5", KEY).encrypted("pbs", 100, 1);
-        on(node).fails("the key of the backups on pbs is in the cluster, and nobody says that it is anywhere else")
+        on(node).fails("the encryption key of storage pbs has no known copy outside the cluster")
                 .advising("key paperkey /etc/pve/priv/storage/pbs.enc");
         on(node).under("backup: { kept_keys: ['4a:5b:6c:7d:8e:9f:a0:b1'] }")
                 .passes("listed in backup.kept_keys")
@@ -62,7 +62,7 @@ final class EncryptionTest {
         on(new BackupNode(1)
                         .row("storage", "pbs", "pbs", "away", "2001:db8::5", KEY, "1")
                         .row("silent", "pbs", "connection refused"))
-                .cannotTell("whether the backups on pbs are encrypted is not known: connection refused");
+                .cannotTell("cannot determine whether the backups on pbs are encrypted: connection refused");
     }
 
     @Test

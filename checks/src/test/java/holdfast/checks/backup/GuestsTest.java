@@ -21,7 +21,7 @@ final class GuestsTest {
     @Test
     void aBackupOfEachGuestOnAServerIsEnough() {
         on(pbs(1).backup("pbs", 100, 1).backup("pbs", 101, 7))
-                .passes("each of 2 guests has a backup of the last 8 days")
+                .passes("all 2 guests have a backup of the last 8 days")
                 .detectsMutations();
     }
 
@@ -30,7 +30,7 @@ final class GuestsTest {
         on(pbs(1).backup("pbs", 100, 9))
                 .failsAs(
                         Severity.HIGH,
-                        "2 of 2 guests have no backup of the last 8 days on another machine: vm:100, ct:101")
+                        "2 of 2 guests have no backup from the last 8 days on another machine: vm:100, ct:101")
                 .showing("vm:100 on pve1: the newest is 9 days old")
                 .showing("ct:101 on pve2: none")
                 .advising("backup: { guests_without: [100] }")
@@ -60,19 +60,19 @@ final class GuestsTest {
                         .server("pbs", "192.0.2.11", "-")
                         .backup("pbs", 100, 1)
                         .backup("pbs", 101, 1))
-                .fails("1 of 2 guests has no backup of the last 8 days but on the machine that they run on: vm:100");
+                .fails("1 of 2 guests has no backup from the last 8 days but on the machine that they run on: vm:100");
     }
 
     @Test
     void aNewMachineAndThoseThatNeedNoneAreLeftOut() {
         on(pbs(1).backup("pbs", 101, 1).made(100, 2))
-                .passes("the guest has a backup of the last 8 days on another machine; 1 more are younger");
+                .passes("the guest has a backup from the last 8 days on another machine; 1 more are younger");
         on(pbs(1).made(100, 2).made(101, 3)).skips("no guest is older than 8 days");
         on(pbs(1).backup("pbs", 100, 1).backup("pbs", 101, 1).withGuest(102)).passes("each of 2 guests");
         on(pbs(1).backup("pbs", 101, 1))
                 .under("backup: { guests_without: [100] }")
                 .passes("the guest has a backup");
-        on(pbs(1)).under("backup: { guests_without: [100, 101] }").skips("the policy asks for no guest's backup");
+        on(pbs(1)).under("backup: { guests_without: [100, 101] }").skips("the policy exempts all guests from backups");
         on(new BackupNode(1).withoutGuests()).skips("there are no guests");
     }
 
@@ -81,7 +81,7 @@ final class GuestsTest {
         BackupNode silent = pbs(1).row("silent", "pbs", "it does not answer");
         on(silent)
                 .cannotTell(
-                        "whether vm:100, ct:101 have a recent backup is not known: storage pbs on pve1: it does not answer");
+                        "cannot determine whether vm:100, ct:101 have a recent backup: storage pbs on pve1: it does not answer");
         on(silent.server("nas", "192.0.2.60", "-").backup("nas", 100, 1).backup("nas", 101, 1))
                 .passesThoughUnread("each of 2 guests");
     }
@@ -90,7 +90,7 @@ final class GuestsTest {
     void serverOnTheGuestsNodeIsRecognizedFromAnyMember() {
         BackupNode home = new BackupNode(1).row("storage", "pbs", "pbs", "here", "192.0.2.50", "-", "0");
         on(home.backup("pbs", 100, 1), pbs(2).backup("pbs", 100, 1).backup("pbs", 101, 1))
-                .fails("1 of 2 guests has no backup of the last 8 days but on the machine that they run on: vm:100");
+                .fails("1 of 2 guests has no backup from the last 8 days but on the machine that they run on: vm:100");
         on(pbs(2).row("host", "pbs", "pve1").backup("pbs", 100, 1).backup("pbs", 101, 1))
                 .fails("they run on: vm:100");
     }

@@ -32,13 +32,16 @@ final class ExpiryTest {
 
     @Test
     void certificatesThatStayValidPass() {
-        on(node()).passes("the first to expire is pve-ssl.pem, in 600 days").neverPassesUnread();
+        on(node())
+                .passes("the next certificate to expire is pve-ssl.pem, in 600 days")
+                .neverPassesUnread();
     }
 
     @Test
     void theCustomCertificateAndTheAuthorityCountToo() {
-        on(node().custom(Pem.node(in(90)))).passes("the first to expire is pveproxy-ssl.pem, in 90 days");
-        on(node().authority(Pem.authority(in(400)))).passes("the first to expire is pve-root-ca.pem, in 400 days");
+        on(node().custom(Pem.node(in(90)))).passes("the next certificate to expire is pveproxy-ssl.pem, in 90 days");
+        on(node().authority(Pem.authority(in(400))))
+                .passes("the next certificate to expire is pve-root-ca.pem, in 400 days");
     }
 
     @Test
@@ -57,7 +60,7 @@ final class ExpiryTest {
 
     @Test
     void beforeARenewalIsDueFewDaysAreNoNews() {
-        on(node().node(Pem.node(in(13)))).passes("the first to expire is pve-ssl.pem, in 13 days");
+        on(node().node(Pem.node(in(13)))).passes("the next certificate to expire is pve-ssl.pem, in 13 days");
         on(node().node(Pem.node(in(12))))
                 .failsAs(Severity.LOW, "and pveupdate, which renews it below 14, has not")
                 .mendedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
@@ -111,7 +114,7 @@ final class ExpiryTest {
 
     @Test
     void garbageInAFileFails() {
-        on(node().node(GARBAGE)).fails("pve-ssl.pem cannot be used: pve-ssl.pem holds no certificate that can be read");
+        on(node().node(GARBAGE)).fails("pve-ssl.pem cannot be used: pve-ssl.pem contains no readable certificate");
         on(node().custom(GARBAGE)).fails("pveproxy-ssl.pem cannot be used");
         on(node().node("")).fails("pve-ssl.pem holds no certificate");
     }
@@ -125,7 +128,7 @@ final class ExpiryTest {
     void everyFileIsInTheEvidence() {
         on(node().custom(Pem.node(in(3))))
                 .fails("pveproxy-ssl.pem")
-                .showing("pve-ssl.pem: until 2028-07-14, 600 days left")
+                .showing("pve-ssl.pem: valid until 2028-07-14, 600 days left")
                 .showing("pve-root-ca.pem");
     }
 
@@ -142,7 +145,7 @@ final class ExpiryTest {
 
     private static final Change.Run UPDATECERTS = new Change.Run(
             "pvecm updatecerts --force",
-            "have the cluster's CA sign a new certificate for this node",
+            "issue a new node certificate from the cluster CA",
             "",
             List.of("/etc/pve/nodes/pve1/pve-ssl.pem", "/etc/pve/nodes/pve1/pve-ssl.key"),
             Duration.ofSeconds(100));

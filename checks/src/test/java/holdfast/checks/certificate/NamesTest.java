@@ -52,7 +52,7 @@ final class NamesTest {
     @Test
     void anAddressThatChangedIsMissing() {
         on(own("192.0.2.99 pve1 pve1.example.com"))
-                .fails("port 8006 serves a certificate that is not for 192.0.2.11")
+                .fails("the certificate on port 8006 is not valid for 192.0.2.11")
                 .showing("the node is pve1, pve1.example.com, 192.0.2.11")
                 .advising("pvecm updatecerts --force")
                 .mendedBy(steps -> assertThat(steps.changes()).hasSize(2).contains(ApiEndpoint.RELOAD));
@@ -151,7 +151,7 @@ final class NamesTest {
         on(custom("pve1.example.com").issuerMissing())
                 .failsAs(
                         Severity.LOW,
-                        "no root that this node knows vouches for its issuer, C=US,O=Let's Encrypt,CN=R11: an intermediate certificate may be missing")
+                        "its issuer C=US,O=Let's Encrypt,CN=R11 does not chain to a root CA that this node trusts, so an intermediate certificate may be missing")
                 .advising("pvenode cert set FULLCHAIN.pem KEY.pem")
                 .refusesToMend("only the CA that issued it");
         on(custom("pve1.example.com").issuerMissing())

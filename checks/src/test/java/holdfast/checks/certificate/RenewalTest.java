@@ -45,7 +45,7 @@ final class RenewalTest {
         on(node().renewedBy("loaded", "inactive", "disabled"))
                 .failsAs(
                         Severity.MEDIUM,
-                        "pve-daily-update.timer is inactive and disabled: nothing renews the certificate, which has 40 days left")
+                        "pve-daily-update.timer is inactive and disabled, so nothing renews the certificate, which has 40 days left")
                 .advising("systemctl enable --now pve-daily-update.timer")
                 .mendedBy(
                         steps -> assertThat(steps.changes())
@@ -67,7 +67,7 @@ final class RenewalTest {
     void anOrderThatFailedSaysWhy() {
         on(node().ordered(1, "validating challenge 'https://acme.example/1' failed - status: invalid"))
                 .fails(
-                        "the certificate has 40 days left, and the last order of a new one failed: validating challenge 'https://acme.example/1' failed")
+                        "the certificate has 40 days left, and the last ACME order failed: validating challenge 'https://acme.example/1' failed")
                 .advising("pvenode task log 'UPID:pve1:00000A1B:0000C3D4:6A000000:acmerenew::root@pam:'")
                 .refusesToMend("has to be found out first");
     }

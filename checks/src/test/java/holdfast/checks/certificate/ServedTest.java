@@ -52,7 +52,7 @@ final class ServedTest {
     void whoeverHoldsThePortInsteadOfPveproxyIsNamed() {
         on(node().serves(Pem.node(in(20)))
                         .heldBy("LISTEN 0 511 0.0.0.0:8006 0.0.0.0:* users:((\"nginx\",pid=77,fd=6))"))
-                .fails("port 8006 serves the certificate of nginx, which holds it instead of pveproxy")
+                .fails("port 8006 serves the certificate of nginx, which listens there instead of pveproxy")
                 .refusesToMend("a reload of pveproxy changes nothing about that");
     }
 
@@ -66,7 +66,7 @@ final class ServedTest {
     void theOwnAuthorityIsEnoughUnlessThePolicyWantsMore() {
         on(node())
                 .under("certificates: { require_trusted: true }")
-                .fails("port 8006 serves a certificate that only the cluster's own CA vouches for");
+                .fails("port 8006 serves a certificate that is self-signed or issued by the cluster CA");
         on(node().custom(TRUSTED))
                 .under("certificates: { require_trusted: true }")
                 .passes();

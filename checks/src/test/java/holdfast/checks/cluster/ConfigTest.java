@@ -146,7 +146,7 @@ final class ConfigTest {
     @Test
     void aHungPmxcfsHidesTheSharedFile() {
         bench(new Config(), SOUND.source(), hung(SOUND.as(2).source()))
-                .cannotTell("/etc/pve/corosync.conf of pve2 could not be read (it did not finish within 6 s)");
+                .cannotTell("/etc/pve/corosync.conf on pve2 could not be read (the command timed out after 6 s)");
     }
 
     @Test
@@ -168,6 +168,6 @@ final class ConfigTest {
                         in("quorate").as(2).configured(without3, running).source(),
                         in("quorate").as(3).source())
                 .passesThoughUnread(
-                        "version 9 is in use and in both files on every member that was asked; pve3 is no member");
+                        "corosync.conf version 9 is loaded and in both files on every member that was checked; pve3 is no member");
     }
 }

@@ -28,7 +28,8 @@ final class EncryptionTest {
                         SOUND.source(),
                         SOUND.as(2).source(),
                         SOUND.as(3).source())
-                .passes("encrypted on every member that was asked: transport knet, cipher aes256, hash sha256")
+                .passes(
+                        "corosync traffic is encrypted on every member that was checked: transport knet, cipher aes256, hash sha256")
                 .neverPassesUnread();
     }
 
@@ -72,7 +73,7 @@ final class EncryptionTest {
                         SOUND.map(secauth("totem.secauth (str) = off\n")).source())
                 .fails("although corosync.conf says so: it was not loaded")
                 .showing(
-                        "pve1: runs with transport knet, cipher none, hash none; /etc/corosync/corosync.conf says encrypted");
+                        "pve1: running with transport knet, cipher none, hash none; /etc/corosync/corosync.conf: encrypted");
     }
 
     @Test
@@ -95,12 +96,12 @@ final class EncryptionTest {
     void aStoppedCorosyncRunsWithNothing() {
         bench(new Encryption(), SOUND.source(), stopped())
                 .cannotTell(
-                        "what corosync runs with could not be read of pve2 (map: Failed to initialize the cmap API");
+                        "the running corosync configuration could not be read on pve2 (map: Failed to initialize the cmap API");
     }
 
     @Test
     void aMapWithoutANodeListIsNotBelieved() {
         bench(new Encryption(), SOUND.map(text -> "totem.secauth (str) = on\n").source())
-                .cannotTell("corosync's map has no node list");
+                .cannotTell("corosync-cmapctl returned no node list");
     }
 }

@@ -22,7 +22,7 @@ final class LinksTest {
                         in(state).source(),
                         in(state).as(2).source(),
                         in(state).as(3).source())
-                .passes("every member that was asked reaches all others, by at least 1 link");
+                .passes("every member that was checked reaches all others over at least 1 link");
     }
 
     @Test
@@ -59,7 +59,7 @@ final class LinksTest {
                         in(release + "two-links-one-down-on-3").source())
                 .failsAs(
                         Severity.HIGH,
-                        "down, though both members are there: link 1 between pve1 and pve3, link 1 between pve2 and pve3")
+                        "corosync links are down between online members: link 1 between pve1 and pve3, link 1 between pve2 and pve3")
                 .showing("pve1: link 1, 198.51.100.11: pve2 connected, pve3 disconnected")
                 .refusesToMend("a network cannot be mended from a member");
     }
@@ -74,7 +74,7 @@ final class LinksTest {
     void aMemberThatReachesNobodyFails() {
         SomeMember cutOff = in("not-quorate");
         bench(new Links(), cutOff.source())
-                .failsAs(Severity.HIGH, "pve1 reaches none of the other members by any link")
+                .failsAs(Severity.HIGH, "pve1 reaches no other member over any corosync link")
                 .refusesToMend("a network cannot be mended from a member");
         bench(new Links(), cutOff.source(), in("one-member-down").as(2).source())
                 .fails("pve1 reaches none");
@@ -84,11 +84,11 @@ final class LinksTest {
     void tooFewLinksFail() {
         bench(new Links(), in("quorate").source(), in("quorate").as(2).source())
                 .under("cluster: { min_links: 2 }")
-                .failsAs(Severity.HIGH, "the policy wants 2 links: pve1 has 1 link, pve2 has 1 link")
+                .failsAs(Severity.HIGH, "the policy requires 2 links per member: pve1 has 1 link, pve2 has 1 link")
                 .refusesToMend("a wrong corosync.conf stops all members at once");
         bench(new Links(), in("two-links").source())
                 .under("cluster: { min_links: 3 }")
-                .fails("the policy wants 3 links: pve1 has 2 links");
+                .fails("the policy requires 3 links per member: pve1 has 2 links");
     }
 
     // ------------------------------------------------------------------ what cannot be told
@@ -103,7 +103,7 @@ final class LinksTest {
                                 .links(text -> "Could not initialize corosync configuration API\n")
                                 .source())
                 .cannotTell(
-                        "the links of pve2 could not be read (corosync-cfgtool does not begin with the local node's id)");
+                        "the links of pve2 could not be read (corosync-cfgtool output does not start with the local node ID)");
     }
 
     @Test
@@ -119,7 +119,7 @@ final class LinksTest {
                         in("quorate")
                                 .links(text -> text.replaceFirst("\t\tnodeid: +3:.*\n", ""))
                                 .source())
-                .cannotTell("pve1 does not tell of all its links to pve3");
+                .cannotTell("pve1 does not report the state of all its links to pve3");
     }
 
     @Test
@@ -131,6 +131,6 @@ final class LinksTest {
                                         text ->
                                                 "Local node ID 1, transport udpu\nLINK ID 0 udpu\n\taddr\t= 192.0.2.11\n\tstatus\t= OK\n")
                                 .source())
-                .cannotTell("corosync-cfgtool names no link");
+                .cannotTell("corosync-cfgtool lists no links");
     }
 }

@@ -73,7 +73,7 @@ final class MarginTest {
         bench(new Margin(), TWO.source(), TWO.as(2).source())
                 .failsAs(
                         Severity.MEDIUM,
-                        "quorate, but it may lose only 0 votes, and the policy wants 1: 2 of 2 votes, 2 needed")
+                        "the cluster is quorate but can lose only 0 votes, and the policy requires 1: 2 of 2 votes, 2 needed")
                 .advising("pvecm qdevice setup")
                 .refusesToMend("quorum is never made by force")
                 .refusesToMend("1 more votes to spare need another voter");
@@ -82,7 +82,8 @@ final class MarginTest {
     @Test
     void threeMembersOfWhichOneIsDownHaveNoneToSpare() {
         bench(new Margin(), in("one-member-down").source())
-                .fails("quorate, but it may lose only 0 votes, and the policy wants 1: 2 of 3 votes, 2 needed")
+                .fails(
+                        "the cluster is quorate but can lose only 0 votes, and the policy requires 1: 2 of 3 votes, 2 needed")
                 .advising("see cluster.votes");
     }
 
@@ -110,7 +111,7 @@ final class MarginTest {
         bench(new Margin(), HEAVY.source(), HEAVY.as(2).source())
                 .failsAs(
                         Severity.MEDIUM,
-                        "5 of 5 votes, 3 needed, but the loss of pve1 (3 votes) alone would cost quorum: 2 of 5 votes would be left, 3 are needed")
+                        "5 of 5 votes, 3 needed, but the loss of pve1 (3 votes) alone would cost quorum: 2 of 5 votes would remain, 3 are needed")
                 .refusesToMend("only a person can tell");
     }
 
@@ -125,17 +126,16 @@ final class MarginTest {
                                         .replaceFirst("         3 .*pve3\n", ""))
                                 .source())
                 .fails(
-                        "4 of 5 votes, 3 needed, QDevice included, but the loss of the QDevice (2 votes) alone would cost quorum: "
-                                + "2 of 5 votes would be left, 3 are needed");
+                        "4 of 5 votes, 3 needed, QDevice included, but the loss of the QDevice (2 votes) alone would cost quorum: 2 of 5 votes would remain, 3 are needed");
     }
 
     @Test
     void withoutQuorumNothingMayGo() {
         bench(new Margin(), in("not-quorate").source())
-                .fails("there is no quorum, so nothing may go: 1 of 3 votes, 2 needed");
+                .fails("the cluster has no quorum, and therefore no spare votes: 1 of 3 votes, 2 needed");
         bench(new Margin(), in("wait-for-all-waiting").source())
                 .under("cluster: { min_margin: 0 }")
-                .fails("there is no quorum, so nothing may go: 2 of 3 votes, 2 needed");
+                .fails("the cluster has no quorum, and therefore no spare votes: 2 of 3 votes, 2 needed");
     }
 
     // ------------------------------------------------------------------ what cannot be told
@@ -148,7 +148,8 @@ final class MarginTest {
 
     @Test
     void withoutTheRulesNobodyKnowsWhatALossWouldLeave() {
-        bench(new Margin(), in("quorate").source().silent("cluster.corosync", "it was not answered"))
-                .cannotTell("what corosync runs with could not be read of pve1 (it was not answered)");
+        bench(new Margin(), in("quorate").source().silent("cluster.corosync", "the probe returned no result"))
+                .cannotTell(
+                        "the running corosync configuration could not be read on pve1 (the probe returned no result)");
     }
 }

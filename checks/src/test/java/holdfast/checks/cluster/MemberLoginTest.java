@@ -46,7 +46,7 @@ final class MemberLoginTest {
     @Test
     void whereAllGetInItPasses() {
         bench(new MemberLogin(), member("pve1", Map.of("pve2", "")), member("pve2", Map.of("pve1", "")))
-                .passes("all 2 logins from member to member work")
+                .passes("all 2 SSH logins between members succeeded")
                 .neverPassesUnread();
     }
 
@@ -78,7 +78,7 @@ final class MemberLoginTest {
                         member("pve1", Map.of("pve2", DENIED, "pve3", DENIED), 1, 0),
                         member("pve2", Map.of("pve1", "", "pve3", "")),
                         member("pve3", Map.of("pve1", "", "pve2", "")))
-                .fails("root of pve1 cannot log in to 2 members: root@192.0.2.13: Permission denied")
+                .fails("root on pve1 cannot log in to 2 members: root@192.0.2.13: Permission denied")
                 .mendedBy(steps -> assertThat(steps.member()).contains("pve1"));
     }
 
@@ -93,7 +93,7 @@ final class MemberLoginTest {
                         member("pve1", Map.of("pve2", DENIED, "pve3", CHANGED)),
                         member("pve2", Map.of("pve1", "")),
                         member("pve3", Map.of("pve1", ""), 0, 1))
-                .refusesToMend("more than one thing keeps them out")
+                .refusesToMend("the logins fail for more than one reason")
                 .advising("on pve3: pvecm updatecerts");
     }
 
@@ -130,7 +130,7 @@ final class MemberLoginTest {
                         member("pve1", Map.of("pve3", "")),
                         member("pve2", Map.of()),
                         pve3(section("login pve1", "") + section("return pve1", CHANGED, 255)))
-                .fails("root of pve1 cannot log in to pve3: Host key verification failed.")
+                .fails("root on pve1 cannot log in to pve3: Host key verification failed.")
                 .advising("on pve3: pvecm updatecerts");
     }
 

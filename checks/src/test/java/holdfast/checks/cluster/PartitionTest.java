@@ -76,7 +76,7 @@ final class PartitionTest {
                 .showing("pve3: not quorate, 1 of 3 votes, 2 needed, ring 3.")
                 .advising("never 'pvecm expected'")
                 .refusesToMend("quorum is never made by force")
-                .refusesToMend("the links between pve1, pve2, pve3 have to come back");
+                .refusesToMend("the corosync links between pve1, pve2, pve3 must be restored");
     }
 
     @Test
@@ -114,7 +114,7 @@ final class PartitionTest {
     @Test
     void aStoppedCorosyncIsNoView() {
         bench(new Partition(), twoOfThree(1), twoOfThree(2), stopped())
-                .cannotTell("pve3 could not be asked (corosync does not answer: Cannot initialize CMAP service)");
+                .cannotTell("pve3 could not be queried (corosync does not answer: Cannot initialize CMAP service)");
     }
 
     @Test
@@ -130,7 +130,8 @@ final class PartitionTest {
     @Test
     void aMemberThatNobodySeesMayLiveOnAlone() {
         bench(new Partition(), twoOfThree(1), twoOfThree(2))
-                .cannotTell("pve3 is not seen by the others and was not asked: down, or a partition of its own");
+                .cannotTell(
+                        "pve3 is not visible to the other members and could not be queried: either down or in a separate partition");
         bench(new Partition(), cutOff()).cannotTell("pve1, pve2 are not seen by the others");
     }
 
@@ -140,7 +141,7 @@ final class PartitionTest {
                         new Partition(),
                         quorate(1)
                                 .answers("cluster.corosync-conf", "#: corosync.conf\n#= 44\n#: nodename\npve1\n#= 0\n"))
-                .cannotTell("no member's corosync.conf tells who the members are");
+                .cannotTell("the list of members could not be read from any corosync.conf");
     }
 
     @Test

@@ -179,8 +179,8 @@ final class QuorumTest {
         bench(new Quorum(), corosyncStopped())
                 .failsAs(
                         Severity.CRITICAL,
-                        "corosync is stopped on pve1: there is no quorum and /etc/pve is read-only there")
-                .refusesToMend("corosync has to run on pve1");
+                        "corosync is stopped on pve1: quorum is lost there and /etc/pve is read-only")
+                .refusesToMend("corosync must be running on pve1");
         bench(new Quorum(), quorate(), corosyncStopped(), corosyncStopped()).fails("corosync is stopped on pve2, pve3");
     }
 
@@ -190,11 +190,12 @@ final class QuorumTest {
                 .fails("cluster.quorum", 1, "Cannot initialize QUORUM service")
                 .answers("cluster.members", Transcripts.read("corosync-stopped/members.stdout"));
         bench(new Quorum(), quorate(), quorate(), mute)
-                .cannotTell("nothing is wrong for the others, but pve3 could not be asked (corosync does not answer");
-        FakeSource hung = corosyncStopped().silent("cluster.members", "it did not finish within 6 s");
+                .cannotTell(
+                        "no fault was found on the other members, but pve3 could not be asked (corosync does not answer");
+        FakeSource hung = corosyncStopped().silent("cluster.members", "the command timed out after 6 s");
         bench(new Quorum(), quorate(), quorate(), hung)
                 .cannotTell(
-                        "nothing is wrong for the others, but pve3 could not be asked (corosync does not answer: Cannot");
+                        "no fault was found on the other members, but pve3 could not be asked (corosync does not answer: Cannot");
     }
 
     @Test
@@ -208,20 +209,20 @@ final class QuorumTest {
         bench(
                         new Quorum(),
                         quorate().fails("cluster.members", 1, Transcripts.read("pmxcfs-stopped/cat-members.stderr")))
-                .cannotTell("corosync is quorate, but pmxcfs on pve1 could not be asked: cluster.members: cat: "
-                        + "/etc/pve/.members: No such file or directory");
+                .cannotTell(
+                        "corosync is quorate, but pmxcfs on pve1 could not be queried: cluster.members: cat: /etc/pve/.members: No such file or directory");
     }
 
     @Test
     void aHungPmxcfsIsNotAPass() {
-        bench(new Quorum(), quorate().silent("cluster.members", "it did not finish within 6 s"))
-                .cannotTell("pmxcfs on pve1 could not be asked: it did not finish within 6 s");
+        bench(new Quorum(), quorate().silent("cluster.members", "the command timed out after 6 s"))
+                .cannotTell("pmxcfs on pve1 could not be asked: the command timed out after 6 s");
     }
 
     @Test
     void anExitStatusThatContradictsTheTextIsNotAPass() {
         bench(new Quorum(), member(2, COUNT, MEMBERS, conf(3, "")))
-                .cannotTell("corosync-quorumtool says Quorate: Yes and exits with 2");
+                .cannotTell("corosync-quorumtool reported Quorate: Yes but exited with status 2");
     }
 
     @Test

@@ -135,7 +135,7 @@ record SomeMember(int id, String count, String map, String links, String local, 
 
     /** {@code /etc/pve} hangs there. */
     static FakeSource hung(FakeSource source) {
-        return source.silent("cluster.members", "it did not finish within 6 s")
-                .silent("cluster.files", "it did not finish within 6 s");
+        return source.silent("cluster.members", "the command timed out after 6 s")
+                .silent("cluster.files", "the command timed out after 6 s");
     }
 }

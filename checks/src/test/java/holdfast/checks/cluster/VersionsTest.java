@@ -39,13 +39,16 @@ final class VersionsTest {
 
     @Test
     void aMemberThatSaysNothingMayBeBehind() {
-        bench(new Versions(), with("8.4.21", "9.2.0-7"), new FakeSource().silent("node.facts", "it was not answered"))
-                .cannotTell("pve2: it was not answered");
+        bench(
+                        new Versions(),
+                        with("8.4.21", "9.2.0-7"),
+                        new FakeSource().silent("node.facts", "the probe returned no result"))
+                .cannotTell("pve2: the probe returned no result");
         bench(
                         new Versions(),
                         with("8.4.21", "9.2.0-7"),
                         with("9.0.3", "10.0.2-4"),
-                        new FakeSource().silent("node.facts", "it was not answered"))
+                        new FakeSource().silent("node.facts", "the probe returned no result"))
                 .fails("cannot move to pve1")
                 .isTheSameAfter(with("8.4.22", "9.2.1-1"), with("9.0.3", "10.0.2-4"))
                 .differsAfter(with("9.0.3", "10.0.2-4"), with("8.4.21", "9.2.0-7"));

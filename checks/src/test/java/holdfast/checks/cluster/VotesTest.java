@@ -56,7 +56,7 @@ final class VotesTest {
                 .failsAs(Severity.HIGH, "only 2 of 3 votes are present: pve3 is missing")
                 .advising("pvecm delnode NAME")
                 .refusesToMend("quorum is never made by force, and 'pvecm expected' is not a fix")
-                .refusesToMend("1 of the votes have to come back: pve3 is missing");
+                .refusesToMend("1 of the votes must be restored: pve3 is missing");
     }
 
     @Test
@@ -83,14 +83,14 @@ final class VotesTest {
                         in("device-ffsplit-daemon-stopped").source())
                 .failsAs(
                         Severity.HIGH,
-                        "pve2 counts only 2 of 3 votes as present: the QDevice's vote is not counted on pve2 (its client is not registered)")
+                        "pve2 counts only 2 of 3 votes as present: the QDevice's vote is not counted on pve2 (client not registered)")
                 .advising("on pve2: systemctl status corosync-qdevice")
                 .advising("systemctl status corosync-qnetd");
         bench(
                         new Votes(),
                         in("device-ffsplit-other-cut-off").source(),
                         in("device-ffsplit-cut-off").source())
-                .fails("not counted on pve2 (its client gets no vote)");
+                .fails("not counted on pve2 (client has no vote)");
     }
 
     @Test
@@ -99,7 +99,7 @@ final class VotesTest {
                 .fails("only 2 of 3 votes are present: the QDevice's vote is not counted on pve1");
         bench(new Votes(), in("device-lms-qnetd-stopped").source())
                 .fails(
-                        "only 3 of 5 votes are present: the QDevice's 2 votes are not counted on pve1 (its client gets no vote)");
+                        "only 3 of 5 votes are present: the QDevice's 2 votes are not counted on pve1 (client has no vote)");
     }
 
     @Test
@@ -110,7 +110,7 @@ final class VotesTest {
                                 .count(text -> text.replace("         3          1 pve3", "         3          0 pve3")
                                         .replace("Total votes:      3", "Total votes:      2"))
                                 .source())
-                .fails("only 2 of 3 votes are present: all members are there, with fewer votes than are configured");
+                .fails("only 2 of 3 votes are present: all members are online, but have fewer votes than configured");
     }
 
     @Test
@@ -169,7 +169,7 @@ final class VotesTest {
     @Test
     void aStoppedCorosyncIsNoCount() {
         bench(new Votes(), in("quorate").source(), stopped())
-                .cannotTell("pve2 could not be asked (corosync does not answer: Cannot initialize CMAP service)");
+                .cannotTell("pve2 could not be queried (corosync does not answer: Cannot initialize CMAP service)");
         bench(new Votes(), stopped()).cannotTell("no member could tell");
     }
 
@@ -192,6 +192,6 @@ final class VotesTest {
                                                         1)
                                                 + Answers.finished()))
                 .cannotTell(
-                        "what corosync runs with could not be read of pve1 (map: Failed to initialize the cmap API");
+                        "the running corosync configuration could not be read on pve1 (map: Failed to initialize the cmap API");
     }
 }

@@ -142,7 +142,8 @@ final class EnabledTest {
 
     @Test
     void aFirewallThatIsOnAndLoadedPasses() {
-        node().passes("on for the datacenter and this node, iptables rules loaded, input policy DROP")
+        node().passes(
+                        "the firewall is enabled for the datacenter and this node, iptables rules are loaded, and the input policy is DROP")
                 .neverPassesUnread();
     }
 
@@ -181,7 +182,8 @@ final class EnabledTest {
     @Test
     void aRuleBeforeTheHookThatLetsAllOfTcpInIsABypass() {
         ipv4 = table("iptables", "-A INPUT -p tcp -j ACCEPT\n" + RULES);
-        node().fails("a rule before Proxmox's own lets everybody in (IPv4): -A INPUT -p tcp -j ACCEPT");
+        node().fails(
+                        "a rule before the Proxmox VE chains accepts traffic from any address (IPv4): -A INPUT -p tcp -j ACCEPT");
     }
 
     @Test
@@ -201,7 +203,7 @@ final class EnabledTest {
     @Test
     void thePolicyMayNotAskForIt() {
         cluster = absent("cluster.fw");
-        node().under("firewall: { enabled: false }").passes("the policy does not ask for the firewall");
+        node().under("firewall: { enabled: false }").passes("the policy does not require the firewall");
     }
 
     // ------------------------------------------------------------------ switched off
@@ -209,14 +211,14 @@ final class EnabledTest {
     @Test
     void withoutAFileItIsOff() {
         cluster = absent("cluster.fw");
-        node().fails("the firewall is off for the whole datacenter: there is no cluster.fw")
+        node().fails("the firewall is disabled for the datacenter: cluster.fw does not exist")
                 .advising("--enable 2");
     }
 
     @Test
     void yesMeansNothingAndTheIgnoredLineIsNamed() {
         cluster("enable: yes");
-        node().fails("Proxmox ignores line 2: enable: yes of cluster.fw: only 0 and 1 mean something");
+        node().fails("Proxmox VE ignores an invalid value in cluster.fw (line 2: enable: yes): use 0 or 1");
     }
 
     @ParameterizedTest
@@ -229,25 +231,25 @@ final class EnabledTest {
     @Test
     void enableOutsideOfTheOptionsMeansNothing() {
         cluster = section("cluster.fw", "enable: 1\n[RULES]\nenable: 1\n");
-        node().fails("cluster.fw does not say enable: 1");
+        node().fails("cluster.fw does not set enable: 1");
     }
 
     @Test
     void aTrialIsNotTheRealThing() {
         cluster("enable: " + (NOW - 20));
-        node().fails("the firewall is on for a trial only, for 40 more seconds");
+        node().fails("the firewall is enabled only for a trial, which ends in 40 seconds");
     }
 
     @Test
     void aTrialThatEndedIsOff() {
         cluster("enable: " + (NOW - 100));
-        node().fails("the firewall is off: its trial ended 40 seconds ago");
+        node().fails("the firewall is disabled: its trial ended 40 seconds ago");
     }
 
     @Test
     void aNodeMaySwitchItselfOff() {
         host("enable: 0");
-        node().fails("the firewall is off on this node: host.fw says enable: 0");
+        node().fails("the firewall is disabled on this node: host.fw sets enable: 0");
     }
 
     // ------------------------------------------------------------------ switched on, and not in force
@@ -255,14 +257,14 @@ final class EnabledTest {
     @Test
     void aStoppedServiceHasNoRulesInForce() {
         pveFirewall = "inactive";
-        node().fails("switched on, but pve-firewall is inactive: no rules are in force")
+        node().fails("the firewall is enabled, but pve-firewall is inactive, so no rules are active")
                 .advising("systemctl enable --now pve-firewall");
     }
 
     @Test
     void aMissingHookFails() {
         ipv4 = table("iptables", "");
-        node().fails("switched on, but the kernel has no IPv4 rules of it (INPUT does not lead to PVEFW-INPUT)");
+        node().fails("the firewall is enabled, but its IPv4 rules are not loaded (INPUT does not jump to PVEFW-INPUT)");
     }
 
     @Test
@@ -275,7 +277,7 @@ final class EnabledTest {
     @Test
     void aRuleBeforeTheHookThatLetsAllInFails() {
         ipv4 = table("iptables", "-A INPUT -j ACCEPT\n" + RULES);
-        node().fails("a rule before Proxmox's own lets everybody in (IPv4): -A INPUT -j ACCEPT");
+        node().fails("a rule before the Proxmox VE chains accepts traffic from any address (IPv4): -A INPUT -j ACCEPT");
     }
 
     @ParameterizedTest
@@ -422,7 +424,7 @@ final class EnabledTest {
                 "cluster-in {'drop': null}",
                 "group-all-in {'match': {'op': '==', 'left': %s}}, {'accept': null}".formatted(protocols));
         node().fails(
-                        "a rule of the firewall lets everybody in to every port (nftables): meta l4proto { tcp, udp } accept");
+                        "a firewall rule allows any address to reach every port (nftables): meta l4proto { tcp, udp } accept");
         nftRules = nftRules.replace(
                 protocols.replace('\'', '"'),
                 "{\"payload\": {\"protocol\": \"tcp\", \"field\": \"dport\"}}, \"right\": 22");
@@ -440,7 +442,7 @@ final class EnabledTest {
     @Test
     void theOtherBackEndWithoutItsTableFails() {
         host("nftables: 1");
-        node().fails("switched on, but the kernel has no table inet proxmox-firewall");
+        node().fails("the firewall is enabled, but the nftables table inet proxmox-firewall is not loaded");
     }
 
     @Test
@@ -465,13 +467,13 @@ final class EnabledTest {
     void aPolicyThatLetsInWhatNoRuleNamesFails() {
         cluster("enable: 1\npolicy_in: ACCEPT");
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ACCEPT"));
-        node().fails("what no rule names is let in: the input policy is ACCEPT");
+        node().fails("traffic that matches no rule is allowed: the input policy is ACCEPT");
     }
 
     @Test
     void theKernelsPolicyCountsNotTheFiles() {
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ACCEPT"));
-        node().fails("what no rule names is let in: the input policy is ACCEPT");
+        node().fails("traffic that matches no rule is allowed: the input policy is ACCEPT");
     }
 
     @Test
@@ -573,13 +575,13 @@ final class EnabledTest {
         node().fails("the firewall is off").mendedBy(steps -> {
             assertThat(inWords(steps))
                     .containsExactly(
-                            "cluster.fw: let 198.51.100.7 (where holdfast came from) into the IP set 'management'",
+                            "cluster.fw: add 198.51.100.7 (holdfast controller) to the IP set 'management'",
                             "live cluster.fw: set enable: 1 in cluster.fw",
-                            "validate the firewall's files as Proxmox reads them",
+                            "validate the firewall configuration files",
                             "reload systemctl try-reload-or-restart pve-firewall");
             assertThat(edited(steps, CLUSTER_FILE, "[OPTIONS]\nenable: 0\n"))
                     .isEqualTo(
-                            "[OPTIONS]\nenable: 1\n\n[IPSET management]\n\n198.51.100.7 # holdfast: where holdfast came from\n");
+                            "[OPTIONS]\nenable: 1\n\n[IPSET management]\n\n198.51.100.7 # holdfast: holdfast controller\n");
             assertThat(steps.risk()).isEqualTo(FixRisk.GUARDED);
             assertThat(steps.needs()).containsExactly(Remedy.Need.EVERY_MEMBER);
             assertThat(steps.settle()).hasSeconds(30);
@@ -592,7 +594,7 @@ final class EnabledTest {
         off();
         node().under(ADMINS)
                 .mendedBy(steps -> assertThat(inWords(steps))
-                        .startsWith("cluster.fw: let 198.51.100.0/24 (admin network) into the IP set 'management'"));
+                        .startsWith("cluster.fw: add 198.51.100.0/24 (admin network) to the IP set 'management'"));
     }
 
     @Test
@@ -602,7 +604,7 @@ final class EnabledTest {
         node().mendedBy(steps -> assertThat(inWords(steps))
                 .containsExactly(
                         "live cluster.fw: set enable: 1 in cluster.fw",
-                        "validate the firewall's files as Proxmox reads them",
+                        "validate the firewall configuration files",
                         "reload systemctl try-reload-or-restart pve-firewall"));
     }
 
@@ -619,7 +621,7 @@ final class EnabledTest {
         cluster = section("cluster.fw", "[ALIASES]\nlocal_network 10.1.0.11\n");
         around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
         node().mendedBy(steps -> assertThat(inWords(steps))
-                .startsWith("cluster.fw: let 10.1.0.77 (where holdfast came from) into the IP set 'management'"));
+                .startsWith("cluster.fw: add 10.1.0.77 (holdfast controller) to the IP set 'management'"));
     }
 
     @Test
@@ -635,8 +637,7 @@ final class EnabledTest {
         cluster = section("cluster.fw", "[OPTIONS]\nenable: 0\n[IPSET management]\n198.51.100.0/25\n");
         node().under(ADMINS)
                 .mendedBy(steps -> assertThat(inWords(steps))
-                        .startsWith(
-                                "cluster.fw: let 198.51.100.0/24 (admin network)" + " into the IP set 'management'"));
+                        .startsWith("cluster.fw: add 198.51.100.0/24 (admin network) to the IP set 'management'"));
     }
 
     @Test
@@ -665,7 +666,7 @@ final class EnabledTest {
         off();
         around = around("2001:db8::7 50122 2001:db8::11 22", SSHD);
         node().mendedBy(steps -> assertThat(inWords(steps))
-                .startsWith("cluster.fw: let 2001:db8::7 (where holdfast came from) into the IP set 'management'"));
+                .startsWith("cluster.fw: add 2001:db8::7 (holdfast controller) to the IP set 'management'"));
     }
 
     @Test
@@ -677,7 +678,7 @@ final class EnabledTest {
         node().mendedBy(
                         steps -> assertThat(inWords(steps))
                                 .startsWith(
-                                        "cluster.fw: let 192.0.2.0/28 (network of migration or replication), 10.2.0.13 (member pve3) into the IP set 'management'"));
+                                        "cluster.fw: add 192.0.2.0/28 (migration or replication network), 10.2.0.13 (member pve3) to the IP set 'management'"));
     }
 
     @Test
@@ -712,11 +713,11 @@ final class EnabledTest {
         node().under(ADMINS)
                 .mendedBy(steps -> assertThat(inWords(steps))
                         .containsExactly(
-                                "cluster.fw: let 198.51.100.0/24 (admin network) into the IP set 'management'",
+                                "cluster.fw: add 198.51.100.0/24 (admin network) to the IP set 'management'",
                                 "cluster.fw: set enable: 0 in cluster.fw",
                                 "cluster.fw: set policy_in: DROP in cluster.fw",
                                 "live cluster.fw: set enable: 1 in cluster.fw",
-                                "validate the firewall's files as Proxmox reads them",
+                                "validate the firewall configuration files",
                                 "reload systemctl try-reload-or-restart pve-firewall"));
     }
 
@@ -726,9 +727,9 @@ final class EnabledTest {
         node().under(ADMINS)
                 .mendedBy(steps -> assertThat(inWords(steps))
                         .containsExactly(
-                                "live cluster.fw: let 198.51.100.0/24 (admin network) into the IP set 'management'",
+                                "live cluster.fw: add 198.51.100.0/24 (admin network) to the IP set 'management'",
                                 "live cluster.fw: set enable: 1 in cluster.fw",
-                                "validate the firewall's files as Proxmox reads them",
+                                "validate the firewall configuration files",
                                 "reload systemctl try-reload-or-restart pve-firewall"));
     }
 
@@ -748,7 +749,7 @@ final class EnabledTest {
             assertThat(inWords(steps))
                     .containsExactly(
                             "live host.fw: set enable: 1 in host.fw",
-                            "validate the firewall's files as Proxmox reads them",
+                            "validate the firewall configuration files",
                             "reload systemctl try-reload-or-restart pve-firewall");
             assertThat(steps.changes().get(0))
                     .isInstanceOfSatisfying(
@@ -777,9 +778,9 @@ final class EnabledTest {
         node().under(ADMINS)
                 .mendedBy(steps -> assertThat(inWords(steps))
                         .containsExactly(
-                                "live cluster.fw: let 198.51.100.0/24 (admin network) into the IP set 'management'",
+                                "live cluster.fw: add 198.51.100.0/24 (admin network) to the IP set 'management'",
                                 "live cluster.fw: set policy_in: DROP in cluster.fw",
-                                "validate the firewall's files as Proxmox reads them",
+                                "validate the firewall configuration files",
                                 "reload systemctl try-reload-or-restart pve-firewall"));
     }
 
@@ -808,8 +809,8 @@ final class EnabledTest {
         pveFirewall = "inactive";
         node().mendedBy(steps -> assertThat(inWords(steps))
                 .containsExactly(
-                        "live cluster.fw: let 198.51.100.7 (where holdfast came from) into the IP set 'management'",
-                        "validate the firewall's files as Proxmox reads them",
+                        "live cluster.fw: add 198.51.100.7 (holdfast controller) to the IP set 'management'",
+                        "validate the firewall configuration files",
                         "reload systemctl try-reload-or-restart pve-firewall",
                         "run systemctl enable --now pve-firewall / systemctl stop pve-firewall"));
     }
@@ -829,7 +830,7 @@ final class EnabledTest {
         node().mendedBy(
                         steps -> assertThat(inWords(steps))
                                 .startsWith(
-                                        "cluster.fw: let 10.1.0.0/24 (the node's own network), 198.51.100.7 (where holdfast came from) into the IP set 'management'"));
+                                        "cluster.fw: add 10.1.0.0/24 (local network), 198.51.100.7 (holdfast controller) to the IP set 'management'"));
     }
 
     @Test
@@ -874,7 +875,7 @@ final class EnabledTest {
         off();
         cluster = section("cluster.fw", "[OPTIONS]\nenable: 0\n[RULES]\nIN SSH(DROP) -source 198.51.0.0/16\n");
         node().refusesToMend(
-                        "line 4 of cluster.fw (IN SSH(DROP) -source 198.51.0.0/16) keeps 198.51.100.7 (where holdfast came from) from port 22");
+                        "line 4 of cluster.fw (IN SSH(DROP) -source 198.51.0.0/16) keeps 198.51.100.7 (holdfast controller) from port 22");
     }
 
     @Test
@@ -899,7 +900,7 @@ final class EnabledTest {
                 .contains("IN ACCEPT -source 198.51.100.7 -p tcp -dport 2222 # holdfast: SSH port\n"));
         cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -p tcp -dport 2222\n");
         node().mendedBy(steps -> assertThat(inWords(steps))
-                .startsWith("cluster.fw: let 198.51.100.7 (where holdfast came from) into the IP set 'management'"));
+                .startsWith("cluster.fw: add 198.51.100.7 (holdfast controller) to the IP set 'management'"));
     }
 
     @Test
@@ -1031,7 +1032,7 @@ final class EnabledTest {
     void theWholeWorldIsNoAdminNetwork() {
         off();
         node().under("firewall: { admin_networks: [0.0.0.0/0] }")
-                .refusesToMend("an IP set cannot hold 0.0.0.0/0 (admin network)");
+                .refusesToMend("an IP set cannot contain 0.0.0.0/0 (admin network)");
     }
 
     @Test
@@ -1062,7 +1063,8 @@ final class EnabledTest {
     void socketsThatCannotBeListedAreNotPassedOver() {
         off();
         around = around.replaceFirst("(?s)#: sockets.*?#= 0", "#: sockets\nss: command not found\n#= 127");
-        node().refusesToMend("who must keep access is not known: sockets: ss: command not found");
+        node().refusesToMend(
+                        "the addresses that must keep access could not be determined: sockets: ss: command not found");
     }
 
     @Test

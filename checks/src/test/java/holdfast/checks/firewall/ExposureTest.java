@@ -165,7 +165,7 @@ final class ExposureTest {
     void aRuleThatIsNotUnderstoodIsNeverClosed() {
         hostRule("-p tcp -m tcp --dport 22 -m geoip --source-country DE -j RETURN");
         node().cannotTell(
-                        "whether anybody can reach tcp 22 (sshd) is not known: it depends on -A PVEFW-HOST-IN -p tcp -m tcp --dport 22 -m geoip");
+                        "cannot determine whether anybody can reach tcp 22 (sshd): it depends on -A PVEFW-HOST-IN -p tcp -m tcp --dport 22 -m geoip");
     }
 
     @Test
@@ -208,7 +208,7 @@ final class ExposureTest {
         clusterFw = "";
         node().fails("anybody can reach tcp 22 (sshd), tcp 8006 (pveproxy)")
                 .refusesToMend("nothing else would keep strangers out: the firewall is off");
-        node().under("firewall: { enabled: false }").passes("the policy does not ask for the firewall");
+        node().under("firewall: { enabled: false }").passes("the policy does not require the firewall");
     }
 
     @Test
@@ -256,7 +256,7 @@ final class ExposureTest {
         clusterFw += "IN SSH(ACCEPT)\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }").mendedBy(steps -> {
             assertThat(String.join("\n", steps.advice()))
-                    .containsSubsequence("switch off in cluster.fw: IN SSH(ACCEPT)", "pve-firewall compile");
+                    .containsSubsequence("disable in cluster.fw: IN SSH(ACCEPT)", "pve-firewall compile");
             assertThat(steps.advice().getFirst()).doesNotContain("pve-firewall compile");
         });
     }

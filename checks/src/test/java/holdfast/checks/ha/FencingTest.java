@@ -101,9 +101,9 @@ final class FencingTest {
 
     @Test
     void withoutGuestsUnderHaThereIsNothingToFence() {
-        bench(new Fencing(), member("pve1", "", "", "local-lvm", "")).skips("HA manages no guest");
+        bench(new Fencing(), member("pve1", "", "", "local-lvm", "")).skips("HA manages no guests");
         bench(new Fencing(), member("pve1", "vm: 100\n\tstate ignored\n", "", "local-lvm", ""))
-                .skips("HA manages no guest");
+                .skips("HA manages no guests");
     }
 
     @Test
@@ -112,7 +112,7 @@ final class FencingTest {
                 .failsAs(Severity.HIGH, "watchdog-mux does not run on pve1")
                 .advising("on pve1: systemctl status watchdog-mux")
                 .refusesToMend("can reset the node");
-        on("open\n", "nas", "").fails("HA's agent guards guests on pve1, and no watchdog is armed there");
+        on("open\n", "nas", "").fails("the HA agent (LRM) is active on pve1, but no watchdog is armed there");
     }
 
     @ParameterizedTest
@@ -120,7 +120,7 @@ final class FencingTest {
         "healthy, lrm pve3 (idle, ",
         "maintenance, lrm pve3 (maintenance mode, ",
         "disarmed, fencing disarmed, HA is disarmed",
-        "daemons-stopped, lrm pve1 (restart mode, the HA agent (LRM) of pve1 is not running"
+        "daemons-stopped, lrm pve1 (restart mode, the HA agent (LRM) on pve1 is not running"
     })
     void resultAgreesWithHaManagerStatus(String state, String printed, String fault) {
         assertThat(status(state)).contains(printed);

@@ -53,7 +53,7 @@ final class BootsTest {
                         .starting("proxmox-" + OLD)
                         .partitions("1111-AAAA")
                         .partition("1111-AAAA", OLD))
-                .passes("6.8.12-9-pve is on its boot partition");
+                .passes("6.8.12-9-pve is on the boot partition");
         on(node().grub("gnulinux-advanced-x>gnulinux-6.8.12-9-pve-advanced-x", NEW, OLD))
                 .passes("6.8.12-9-pve");
     }
@@ -76,7 +76,7 @@ final class BootsTest {
     @Test
     void aContainerHasNoKernelOfItsOwn() {
         on(node().with("container", "lxc").with("boot", "").with("grub", ""))
-                .passes("a container has its host's kernel");
+                .passes("a container uses its host's kernel");
     }
 
     // ------------------------------------------------------------------ fail
@@ -85,7 +85,7 @@ final class BootsTest {
     @Test
     void aPinThatNeverReachedTheBootPartitionIsWrittenThere() {
         on(node().with("pinned", OLD).partitions("1111-AAAA").partition("1111-AAAA", NEW, OLD))
-                .fails("the boot partition 1111-AAAA starts proxmox-*, not the kernel " + OLD)
+                .fails("boot partition 1111-AAAA starts proxmox-*, not the kernel " + OLD)
                 .differsAfter(node().with("pinned", OLD)
                         .partitions("2222-BBBB")
                         .partition("2222-BBBB", NEW, OLD)
@@ -100,7 +100,7 @@ final class BootsTest {
         CheckBench bench = on(node().partitions("1111-AAAA", "2222-BBBB")
                 .partition("1111-AAAA", NEW, OLD)
                 .partition("2222-BBBB", OLD));
-        bench.failsAs(Severity.MEDIUM, "the boot partition 2222-BBBB does not have the kernel 6.8.12-11-pve");
+        bench.failsAs(Severity.MEDIUM, "boot partition 2222-BBBB does not have the kernel 6.8.12-11-pve");
         runs(bench, "proxmox-boot-tool refresh");
     }
 
@@ -111,7 +111,9 @@ final class BootsTest {
                                 3 efi/proxmox/6.8.12-11-pve/initrd.img-6.8.12-11-pve
                                 30 loader/entries/proxmox-6.8.12-11-pve.conf
                                 """))
-                .failsAs(Severity.HIGH, "has another initrd.img-6.8.12-11-pve than /boot: 3 bytes, not 7");
+                .failsAs(
+                        Severity.HIGH,
+                        "has a copy of initrd.img-6.8.12-11-pve that differs from /boot: 3 bytes instead of 7");
     }
 
     @Test
@@ -134,7 +136,7 @@ final class BootsTest {
         on(node().partitions("1111-AAAA", "2222-BBBB")
                         .partition("1111-AAAA", NEW)
                         .without("2222-BBBB"))
-                .failsAs(Severity.MEDIUM, "the boot partition 2222-BBBB is not there")
+                .failsAs(Severity.MEDIUM, "boot partition 2222-BBBB is missing")
                 .refusesToMend("which partition of which disk")
                 .advising("proxmox-boot-tool init");
     }
@@ -142,10 +144,10 @@ final class BootsTest {
     @Test
     void aKernelThatGrubDoesNotKnowIsAddedToItsMenu() {
         CheckBench bench = on(node().grub("0", OLD));
-        bench.failsAs(Severity.MEDIUM, "GRUB's menu does not have the kernel 6.8.12-11-pve, only 6.8.12-9-pve");
+        bench.failsAs(Severity.MEDIUM, "the GRUB menu does not list the kernel 6.8.12-11-pve, only 6.8.12-9-pve");
         runs(bench, "update-grub");
         on(node().without("grub"))
-                .failsAs(Severity.HIGH, "GRUB's menu does not have the kernel 6.8.12-11-pve, nor any other");
+                .failsAs(Severity.HIGH, "the GRUB menu does not list the kernel 6.8.12-11-pve, nor any other");
     }
 
     @Test
@@ -154,7 +156,7 @@ final class BootsTest {
                                 "boot",
                                 "7 vmlinuz-6.8.12-11-pve\n7 initrd.img-6.8.12-11-pve\n8 vmlinuz-6.12.9-amd64\n8 initrd.img-6.12.9-amd64")
                         .grub("0", "6.12.9-amd64", NEW))
-                .failsAs(Severity.MEDIUM, "GRUB starts the kernel 6.12.9-amd64, which is not Proxmox VE's")
+                .failsAs(Severity.MEDIUM, "GRUB boots the kernel 6.12.9-amd64, which is not a Proxmox VE kernel")
                 .advising("apt remove linux-image-amd64 linux-image-6.12.9-amd64");
     }
 
@@ -201,7 +203,7 @@ final class BootsTest {
     @Test
     void aServiceThatOnlyRunsByHandIsEnabled() {
         CheckBench bench = on(node().service("ssh", "active", "disabled"));
-        bench.failsAs(Severity.HIGH, "ssh.service runs, but is disabled: the next start leaves it out");
+        bench.failsAs(Severity.HIGH, "ssh.service is running but disabled, so it will not start at the next boot");
         runs(bench, "systemctl add-wants -q multi-user.target ssh.service");
         runs(on(node().service("pve-cluster", "active", "disabled")), "systemctl enable -q pve-cluster.service");
         on(node().service("pveproxy", "active", "masked")).refusesToMend("somebody masked it");
@@ -230,7 +232,7 @@ final class BootsTest {
         on(node().partitions("1111-AAAA", "2222-BBBB")
                         .partition("1111-AAAA", NEW)
                         .broken("2222-BBBB", "Input/output error"))
-                .cannotTell("the boot partition 2222-BBBB cannot be read");
+                .cannotTell("boot partition 2222-BBBB cannot be read");
     }
 
     @Test
@@ -291,6 +293,6 @@ final class BootsTest {
     @Test
     void recoveryEntryAsTheDefaultFails() {
         on(node().with("grub", StartupNode.menu("1>0", NEW).replace(NEW + "-advanced", NEW + "-recovery")))
-                .failsAs(Severity.HIGH, "GRUB starts in recovery mode");
+                .failsAs(Severity.HIGH, "GRUB boots into recovery mode");
     }
 }

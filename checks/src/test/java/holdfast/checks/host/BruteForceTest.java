@@ -65,7 +65,7 @@ final class BruteForceTest {
                                 + section("left", "0")
                                 + finished())
                 .answers("host.fail2ban", (state.isEmpty() ? absent("unit") : state) + finished())
-                .silent("firewall.rules", "it was not answered")
+                .silent("firewall.rules", "the probe returned no result")
                 .answers("cluster.members", "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n")
                 .answers("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"));
         return bench(new BruteForce(), source).under("firewall: { admin_networks: [%s] }".formatted(ADMINS));
@@ -74,7 +74,7 @@ final class BruteForceTest {
     @Test
     void passesWithoutAnAttack() {
         for (Map<String, String> state : List.of(Map.<String, String>of(), STOPPED, SET_UP)) {
-            node("", state).passesThoughUnread("nobody has guessed for a day");
+            node("", state).passesThoughUnread("no failed logins in the last 24 hours");
         }
     }
 
@@ -83,7 +83,7 @@ final class BruteForceTest {
         node(
                         ATTACK + "api\t2001:db8::9\t1795390000\n",
                         with(STOPPED, Map.of("configured", "recidive\t\t\nsshd\t\t\n", "networks", "10.9.0.1/24")))
-                .fails("203.0.113.9, by SSH could guess more than a hundred times in an hour, and 1 more")
+                .fails("203.0.113.9, by SSH exceeded 100 failed logins in an hour and is not blocked, and 1 more")
                 .mendedBy(steps -> assertThat(steps.written())
                         .extracting(Change.WriteFile::model)
                         .contains(new Fail2ban.Jail(

@@ -55,7 +55,7 @@ final class PrivilegedUsersTest {
 
     @Test
     void rootAndThisRunsUserMay() {
-        on(ROOT, OPS).passes("who can become root: root, ops").neverPassesUnread();
+        on(ROOT, OPS).passes("accounts with root access: root, ops").neverPassesUnread();
         on(ROOT, OPS, ANNA).under("host: { root_users: [anna] }").passes();
         on(ROOT, OPS, ANNA).under("sshd: { break_glass: [anna] }").passes();
     }
@@ -64,7 +64,7 @@ final class PrivilegedUsersTest {
     void whereNobodyIsNamedItIsForAPersonToSay() {
         on(ROOT, OPS, ANNA)
                 .failsAs(Severity.MEDIUM, "anna can become root with sudo")
-                .refusesToMend("the policy does not say who may become root")
+                .refusesToMend("the policy does not list the accounts that may become root")
                 .advising("host: { root_users: [anna] }");
     }
 
@@ -124,7 +124,7 @@ final class PrivilegedUsersTest {
     @Test
     void aPasswordIsForItsOwnerToChoose() {
         on("anna;1001;/bin/sh;empty;0;0;0;;;;-1")
-                .refusesToMend("a password is for its owner to choose")
+                .refusesToMend("passwords must be set by the account's owner")
                 .advising("passwd 'anna'");
     }
 

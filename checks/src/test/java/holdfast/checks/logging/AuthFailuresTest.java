@@ -41,7 +41,7 @@ final class AuthFailuresTest {
                         new AuthFailures(),
                         told(row("ssh", "-", "203.0.113.9", 30), ""),
                         told(row("api", "root@pam", "203.0.113.9", 25), ""))
-                .fails("55 logins failed in a day from 203.0.113.9")
+                .fails("55 logins failed in the last 24 hours from 203.0.113.9")
                 .advising("holdfast access failures")
                 .isTheSameAfter(
                         told(row("ssh", "-", "203.0.113.9", 40), ""),
@@ -54,9 +54,9 @@ final class AuthFailuresTest {
                         new AuthFailures(),
                         told(row("ssh", "root", "203.0.113.9", 8) + row("ssh", "root", "203.0.113.10", 8), ""))
                 .under("logging: { max_failed_logins: 10 }")
-                .fails("16 logins failed in a day for root");
+                .fails("16 logins failed in the last 24 hours for root");
         bench(new AuthFailures(), told(row("token", "-", "-", 90), ""))
-                .fails("90 logins failed in a day with a token that is wrong or has expired");
+                .fails("90 logins failed in the last 24 hours with an invalid or expired API token");
     }
 
     @Test

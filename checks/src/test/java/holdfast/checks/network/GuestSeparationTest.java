@@ -84,7 +84,7 @@ final class GuestSeparationTest {
     @Test
     void whatLeavesByAPortOfOpenVSwitchIsNotFollowed() {
         node("bridge net10 0\nport ln_net10 net10\novs ln_net10\nnic tap100i0 tap100i0 net10\n")
-                .cannotTell("where ln_net10 leads is not told");
+                .cannotTell("could not trace traffic through ln_net10");
     }
 
     @Test
@@ -92,7 +92,7 @@ final class GuestSeparationTest {
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\nnic veth101i0 veth101i0 vmbr0\n")
                 .failsAs(
                         Severity.MEDIUM,
-                        "guests on vmbr0 can reach 22 (sshd), 5405 (corosync), 8006 (pveproxy), and no rule stands between")
+                        "guests on vmbr0 can reach these node ports, and no firewall rule blocks them: 22 (sshd), 5405 (corosync), 8006 (pveproxy)")
                 .showing("from guests 100, 101")
                 .advising("see firewall.enabled")
                 .offersNoFix();
@@ -117,7 +117,7 @@ final class GuestSeparationTest {
         node(BRIDGES + "nic tap100i0 fwpr100p0 vmbr0\n")
                 .failsAs(
                         Severity.LOW,
-                        "guests on vmbr0 can reach 22 (sshd), 8006 (pveproxy): the firewall allows their network 172.29.77.0/24")
+                        "guests on vmbr0 can reach the node on port 22 (sshd), 8006 (pveproxy): the firewall allows their network 172.29.77.0/24")
                 .advising("local_network");
         node(BRIDGES + "nic tap100i0 tap100i0 ovs-system\n").cannotTell("tap100i0 is plugged into ovs-system");
     }
@@ -180,7 +180,7 @@ final class GuestSeparationTest {
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr1\n")
                 .failsAs(
                         Severity.LOW,
-                        "guests on vmbr1 can reach 22 (sshd), 8006 (pveproxy) through the node's IPv6 link-local address")
+                        "guests on vmbr1 can reach port 22 (sshd), 8006 (pveproxy) through the node's IPv6 link-local address")
                 .advising("net.ipv6.conf.vmbr1.disable_ipv6=1");
         sockets = SOCKETS.replaceAll("(?m)^.*(\\*:8006|\\[::]:22).*\n", "");
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr1\n").passes();
@@ -211,6 +211,6 @@ final class GuestSeparationTest {
 
     @Test
     void withoutGuestsThereIsNobodyToKeepOut() {
-        node("").skips("no guest with a network runs here");
+        node("").skips("no running guest on this node has a network device");
     }
 }

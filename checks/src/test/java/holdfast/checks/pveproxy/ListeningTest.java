@@ -64,7 +64,7 @@ final class ListeningTest {
 
     @Test
     void anApiThatAsksForATicketPasses() {
-        on(api()).passes("pveproxy answers on port 8006 over TLS (200 OK)").neverPassesUnread();
+        on(api()).passes("pveproxy responds on port 8006 over TLS (200 OK)").neverPassesUnread();
     }
 
     @ParameterizedTest
@@ -106,7 +106,7 @@ final class ListeningTest {
     @Test
     void aForeignProcessOnThePortFails() {
         on(api().listeners("LISTEN 0 511 *:8006 *:* users:((\"nginx\",pid=77,fd=6))"))
-                .fails("port 8006 is held by nginx, not by pveproxy")
+                .fails("port 8006 is in use by nginx instead of pveproxy")
                 .showing("*:8006 held by nginx");
     }
 
@@ -119,7 +119,8 @@ final class ListeningTest {
 
     @Test
     void aHolderThatIsNotToldIsNotAPass() {
-        on(api().listeners("LISTEN 0 4096 *:8006 *:*")).cannotTell("ss does not tell which process holds port 8006");
+        on(api().listeners("LISTEN 0 4096 *:8006 *:*"))
+                .cannotTell("ss did not report which process listens on port 8006");
     }
 
     @Test
@@ -139,15 +140,15 @@ final class ListeningTest {
     @Test
     void aListenIpThatWasNotTakenUpFails() {
         on(api().settings("LISTEN_IP=192.0.2.1"))
-                .fails("pveproxy listens on *, not on 192.0.2.1 (LISTEN_IP in /etc/default/pveproxy)")
+                .fails("pveproxy listens on * instead of 192.0.2.1 (LISTEN_IP in /etc/default/pveproxy)")
                 .advising("systemctl restart pveproxy");
     }
 
     @Test
     void anAddressThatNobodyAskedForFails() {
         on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "192.0.2.1:8006")))
-                .fails("pveproxy listens on 192.0.2.1, not on all addresses");
-        on(api()).under("pveproxy: { addresses: [192.0.2.1] }").fails("pveproxy listens on *, not on 192.0.2.1");
+                .fails("pveproxy listens on 192.0.2.1 instead of all addresses");
+        on(api()).under("pveproxy: { addresses: [192.0.2.1] }").fails("pveproxy listens on * instead of 192.0.2.1");
     }
 
     // ------------------------------------------------------------------ the services
@@ -191,7 +192,7 @@ final class ListeningTest {
 
     @Test
     void aServiceThatSystemdDoesNotKnowIsNotAPass() {
-        on(api(), unit("pveproxy")).cannotTell("systemd says nothing of pvedaemon.service");
+        on(api(), unit("pveproxy")).cannotTell("systemd did not report the state of pvedaemon.service");
     }
 
     // ------------------------------------------------------------------ what it answers
@@ -210,7 +211,7 @@ final class ListeningTest {
     @Test
     void aHandshakeThatNeverFinishesFails() {
         on(new ApiAnswer().tls("CONNECTED(00000003)"))
-                .fails("port 8006 accepts connections, but TLS does not finish: nothing came within 9 s")
+                .fails("port 8006 accepts connections, but the TLS handshake does not complete: no response within 9 s")
                 .advising("openssl x509 -in /etc/pve/local/pveproxy-ssl.pem");
     }
 
@@ -232,7 +233,7 @@ final class ListeningTest {
     @Test
     void aConnectionThatIsRefusedFails() {
         on(new ApiAnswer().tls("connect:errno=111"))
-                .fails("no connection to port 8006 on 127.0.0.1: connect:errno=111");
+                .fails("cannot connect to port 8006 on 127.0.0.1: connect:errno=111");
     }
 
     @Test

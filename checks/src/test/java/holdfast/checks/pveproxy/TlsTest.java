@@ -49,7 +49,7 @@ final class TlsTest {
 
     @Test
     void whatRefusesBothHandshakesPasses() {
-        on(api()).passesThoughUnread("port 8006 refuses TLS 1.1 and older, and suites without forward secrecy");
+        on(api()).passesThoughUnread("port 8006 rejects TLS 1.1 and older, and cipher suites without forward secrecy");
         on(api().outdated(
                                 "error:0A00042E:SSL routines:ssl3_read_bytes:tlsv1 alert protocol version:SSL alert number 70")
                         .staticKey("error:0A000102:SSL routines:ssl_choose_client_version:unsupported protocol"))

@@ -60,7 +60,7 @@ final class AuthorizedKeysTest {
         on(with(ANNA))
                 .failsAs(
                         Severity.LOW,
-                        ANNAS + " (anna@desk), for root, is not listed: sshd.authorized_keys of the policy is empty")
+                        ANNAS + " (anna@desk), for root, is not approved: sshd.authorized_keys in the policy is empty")
                 .refusesToMend("nobody but you can tell")
                 .advising("sshd: { authorized_keys: ['%s'] }".formatted(ANNAS));
         on(with(ANNA)).under(LIST.formatted(ANNAS)).passes(ANNAS);
@@ -70,7 +70,7 @@ final class AuthorizedKeysTest {
     void whatTheListDoesNotNameGoes() {
         on(with(ANNA))
                 .under(LIST.formatted(MINE))
-                .failsAs(Severity.HIGH, "is not in sshd.authorized_keys")
+                .failsAs(Severity.HIGH, "is not listed in sshd.authorized_keys")
                 .mendedBy(steps -> {
                     assertThat(steps.changes())
                             .singleElement()
@@ -86,7 +86,7 @@ final class AuthorizedKeysTest {
         on(with(key("RSA", 4096, "SHA256:pve9", "member", "root@pve9")))
                 .failsAs(
                         Severity.HIGH,
-                        "SHA256:pve9 (root@pve9), for root, is that of a node which is no member any more");
+                        "SHA256:pve9 (root@pve9), for root, belongs to a node that is no longer a cluster member");
         // Whoever is root on his own machine has such a name, too.
         on(with(key("ED25519", 256, "SHA256:desk", "", "root@desk"))).failsAs(Severity.LOW, "is not listed");
     }
@@ -114,7 +114,7 @@ final class AuthorizedKeysTest {
         on(with(key("RSA", 4096, "SHA256:other", "member", "root@pve2")))
                 .failsAs(
                         Severity.MEDIUM,
-                        "SHA256:pve2 (root@pve2), for root, is one of 2 that say they are this member's")
+                        "SHA256:pve2 (root@pve2), for root, is one of 2 keys that claim to belong to the same member")
                 .under(LIST.formatted(MINE))
                 .refusesToMend("nobody but you can tell");
         // Its own a node knows.
@@ -142,7 +142,7 @@ final class AuthorizedKeysTest {
                         .person("anna", 1, "set", "0\t0", "asked")
                         .keys("anna", "/home/anna/.ssh/authorized_keys", "read\t-", ANNA, backup))
                 .under("sshd: { authorized_keys: ['%s'] }".formatted(MINE))
-                .refusesToMend("no key of a person would be left for anna");
+                .refusesToMend("no administrator key would remain for anna");
     }
 
     @ParameterizedTest
@@ -166,7 +166,7 @@ final class AuthorizedKeysTest {
         on(node.person("anna", 1, "set", "0\t0", "asked"))
                 .fails(ANNAS + " (anna@desk), for anna, ")
                 .under(LIST.formatted(MINE))
-                .refusesToMend("no key of a person would be left for anna");
+                .refusesToMend("no administrator key would remain for anna");
     }
 
     @Test

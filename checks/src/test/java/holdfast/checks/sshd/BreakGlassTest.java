@@ -93,7 +93,7 @@ final class BreakGlassTest {
                         .keys("ops", OPS_FILE, "read\t-", SshdNode.key("RSA", 3072, "SHA256:rsa", "", ""))
                         .forLogins("requiredrsasize", "4096")
                         .source())
-                .fails("RequiredRSASize 4096 excludes RSA of 3072 bits");
+                .fails("RequiredRSASize 4096 excludes a 3072-bit RSA key");
     }
 
     @Test
@@ -116,7 +116,7 @@ final class BreakGlassTest {
     @Test
     void loginDecidesWhatPamDoes() {
         SshdNode node = openToOps().pam("sshd account pam_access");
-        ops(node.source()).cannotTell("pam_access may refuse the login");
+        ops(node.source()).cannotTell("pam_access may reject the login");
         ops(node.source().loginTest("ops", Outcome.ROOT, "")).passes("verified by a login");
         ops(node.source().loginTest("ops", Outcome.FAILED, "sshd refused")).fails("ops: sshd refused");
         ops(node.source().offered(new OfferedAlgorithms("", List.of(), List.of(), List.of(), List.of())))
@@ -149,7 +149,7 @@ final class BreakGlassTest {
         SshdNode node = openToOps().pam("sudo auth pam_faillock");
         ops(node.source()).passes();
         ops(node.person("ops", 1, "set", "0\t0", "asked").source().loginTest("ops", Outcome.SHELL, ""))
-                .cannotTell("pam_faillock may refuse sudo");
+                .cannotTell("pam_faillock may deny sudo");
     }
 
     @Test
@@ -161,7 +161,7 @@ final class BreakGlassTest {
 
     @Test
     void withoutNamesThereIsNothingToAsk() {
-        bench(new BreakGlass(), new SshdNode().source()).skips("the policy names nobody in sshd.break_glass");
+        bench(new BreakGlass(), new SshdNode().source()).skips("the policy lists no users in sshd.break_glass");
     }
 
     @ParameterizedTest
@@ -205,14 +205,15 @@ final class BreakGlassTest {
         node(openToOps().person("ops", 1, "set", "0\t0", "asked")).passes();
         // A directory's user has one that the node does not know.
         node(openToOps().person("ops", 1, "unknown", "0\t0", "asked")).passes();
-        node(openToOps().person("ops", 1, "set", "0\t0", "unknown")).cannotTell("its sudo rules could not be listed");
+        node(openToOps().person("ops", 1, "set", "0\t0", "unknown"))
+                .cannotTell("the user's sudo rules could not be listed");
     }
 
     @ParameterizedTest
     @CsvSource({
         "permitrootlogin, forced-commands-only, PermitRootLogin forced-commands-only keeps it out",
-        "authenticationmethods, password, AuthenticationMethods password asks for more than its key",
-        "pubkeyauthentication, no, sshd takes no keys"
+        "authenticationmethods, password, AuthenticationMethods password requires more than the user's key",
+        "pubkeyauthentication, no, sshd does not accept public keys"
     })
     void whatSshdAsksForIsMoreThanAKey(String keyword, String value, String why) {
         bench(
@@ -226,7 +227,7 @@ final class BreakGlassTest {
 
     @Test
     void whoeverCouldNotBeAskedAboutIsUnknown() {
-        node(open().silentAboutUser("ops")).cannotTell("the lookup of the account timed out");
+        node(open().silentAboutUser("ops")).cannotTell("the account lookup timed out");
     }
 
     @Test
@@ -234,13 +235,13 @@ final class BreakGlassTest {
         node(new SshdNode())
                 .failsAs(
                         Severity.CRITICAL,
-                        "nobody is left who could get in in an emergency: ops: there is no such user");
+                        "no break-glass user can log in and become root: ops: the user does not exist");
     }
 
     @Test
     void aListOfUsersKeepsOthersOut() {
         node(openToOps().says("allowusers", "root@10.0.0.*"))
-                .failsAs(Severity.CRITICAL, "AllowUsers, DenyUsers or their groups keep it out");
+                .failsAs(Severity.CRITICAL, "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks the login");
     }
 
     @Test

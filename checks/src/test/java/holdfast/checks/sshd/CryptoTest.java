@@ -135,7 +135,7 @@ final class CryptoTest {
         on(
                         node().allows("ciphers", "aes256-cbc"),
                         offer("curve25519-sha256", "aes256-cbc", "hmac-sha2-512-etm@openssh.com"))
-                .refusesToMend("no strong algorithm of Ciphers would be left");
+                .refusesToMend("no strong algorithm would remain in Ciphers");
     }
 
     @ParameterizedTest

@@ -29,7 +29,9 @@ final class MaxAuthTriesTest {
 
     @Test
     void sshdsDefaultIsTheLimitOfTheBaseline() {
-        on(new SshdNode()).passes("at most 6 attempts for each connection").neverPassesUnread();
+        on(new SshdNode())
+                .passes("sshd allows at most 6 login attempts per connection")
+                .neverPassesUnread();
     }
 
     @Test

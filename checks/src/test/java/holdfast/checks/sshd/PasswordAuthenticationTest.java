@@ -23,17 +23,19 @@ final class PasswordAuthenticationTest {
 
     @Test
     void aNodeThatAsksForNoPasswordPasses() {
-        on(node()).passes("no password opens SSH, from any of 3 addresses").neverPassesUnread();
+        on(node())
+                .passes("SSH password logins are disabled for all 3 source addresses that were checked")
+                .neverPassesUnread();
     }
 
     @Test
     void thePolicyMayAllowPasswords() {
         on(node().says("passwordauthentication", "yes"))
                 .under("sshd: { password_authentication: yes }")
-                .passes("the policy allows passwords");
+                .passes("the policy allows SSH password authentication");
         on(node().changedSecondsAfterStart(600))
                 .under("sshd: { password_authentication: yes }")
-                .passes("the policy allows passwords");
+                .passes("the policy allows SSH password authentication");
     }
 
     @Test
@@ -42,7 +44,7 @@ final class PasswordAuthenticationTest {
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .end(MAIN))
                 .fails(
-                        "any user may log in with a password from anywhere: PasswordAuthentication yes is sshd's default")
+                        "any user can log in with a password from anywhere: PasswordAuthentication yes is sshd's default")
                 .offers("/etc/ssh/sshd_config.d/00-holdfast-password-authentication.conf", """
                         # Written by holdfast for the check sshd.password-authentication.
                         PasswordAuthentication no
@@ -101,14 +103,14 @@ final class PasswordAuthenticationTest {
                         .line(MAIN, 60, "Match User backup")
                         .line(MAIN, 61, "    PasswordAuthentication yes")
                         .end(MAIN))
-                .fails("backup may log in with a password from 192.0.2.7 (where holdfast comes from): "
-                        + "PasswordAuthentication yes, /etc/ssh/sshd_config:61 (under Match User backup)");
+                .fails(
+                        "backup can log in with a password from 192.0.2.7 (the holdfast controller): PasswordAuthentication yes, /etc/ssh/sshd_config:61 (under Match User backup)");
     }
 
     @Test
     void oneNetworkThatMayIsNamed() {
         on(node().matched("10.9.0.1").says("nobody", "10.9.0.1", "passwordauthentication", "yes"))
-                .fails("any user may log in with a password from 10.9.0.1 (named by a Match block)");
+                .fails("any user may log in with a password from 10.9.0.1 (listed in a Match block)");
     }
 
     @Test

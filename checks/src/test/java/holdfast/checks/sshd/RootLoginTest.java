@@ -49,7 +49,7 @@ final class RootLoginTest {
 
     @Test
     void aStandaloneNodeWhereRootMayNotLogInPasses() {
-        on(node()).passes("root login is at most no").neverPassesUnread();
+        on(node()).passes("the most permissive SSH root login setting is 'n'o").neverPassesUnread();
     }
 
     @Test
@@ -79,7 +79,7 @@ final class RootLoginTest {
         on(installed())
                 .failsAs(
                         Severity.HIGH,
-                        "root may log in with a password from anywhere: PermitRootLogin yes, /etc/ssh/sshd_config:33; no drop-in overrides it")
+                        "root can log in with a password from anywhere: PermitRootLogin yes, /etc/ssh/sshd_config:33; no drop-in overrides it")
                 .showing("sshd -T -C user=root,addr=192.0.2.7: permitrootlogin yes");
     }
 
@@ -171,7 +171,7 @@ final class RootLoginTest {
 
     @Test
     void aMissingIncludeIsTold() {
-        on(installed().line(MAIN, 40, "PermitRootLogin no")).fails("; no drop-in overrides it");
+        on(installed().line(MAIN, 40, "PermitRootLogin no")).fails("; no drop-in file overrides it");
         on(node().says("permitrootlogin", "yes")
                         .line(MAIN, 3, "PermitRootLogin yes")
                         .end(MAIN))
@@ -208,8 +208,7 @@ final class RootLoginTest {
                         .end(MAIN))
                 .failsAs(
                         Severity.HIGH,
-                        "root may log in with a password from 10.9.0.1 (named by a Match block): PermitRootLogin yes, "
-                                + "/etc/ssh/sshd_config.d/50-office.conf:2 (under Match Address 10.9.0.0/16)");
+                        "root can log in with a password from 10.9.0.1 (listed in a Match block): PermitRootLogin yes, /etc/ssh/sshd_config.d/50-office.conf:2 (under Match Address 10.9.0.0/16)");
     }
 
     @Test
@@ -255,7 +254,7 @@ final class RootLoginTest {
     void anAllowListWithoutRootCutsThePeersOffAndIsNamed() {
         on(node().clustered().says("permitrootlogin", "without-password").says("allowusers", "ops backup"))
                 .under("sshd: { root_login: prohibit-password }")
-                .fails("AllowUsers, DenyUsers, AllowGroups or DenyGroups keep root out");
+                .fails("AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks root");
     }
 
     @Test
@@ -289,7 +288,7 @@ final class RootLoginTest {
     @Test
     void filesThatTheDaemonHasNotReadAreNotAPass() {
         on(node().changedSecondsAfterStart(600))
-                .cannotTell("/etc/ssh/sshd_config was changed 600 s after sshd last read its files");
+                .cannotTell("/etc/ssh/sshd_config was changed 600 s after sshd last loaded its configuration");
     }
 
     @Test
@@ -333,7 +332,7 @@ final class RootLoginTest {
     @Test
     void aSystemdThatDoesNotAnswerLeavesItOpenWhatTheDaemonHasRead() {
         on(node().systemdFails("Failed to connect to bus: Connection refused"))
-                .cannotTell("systemd does not tell when sshd last read its files");
+                .cannotTell("systemd did not report when sshd last loaded its configuration");
         on(node().systemdFails("System has not been booted with systemd as init system (PID 1). Can't operate."))
                 .passes();
     }
@@ -483,7 +482,7 @@ final class RootLoginTest {
     @Test
     void whatSomebodyClosedOnPurposeIsNotOpenedForPeers() {
         on(node().clustered().says("root", SshdNode.PEER, "allowusers", "ops"))
-                .refusesToMend("AllowUsers, DenyUsers, AllowGroups or DenyGroups keep root out");
+                .refusesToMend("AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks root");
     }
 
     @Test

@@ -178,11 +178,11 @@ final class RedundancyTest {
 
     @Test
     void copiesThatAreGoneAreTold() {
-        with("volumes", VOLUMES.replace(" AA ", " AD ")).judged().fails("a device of the volume pve-safe has failed");
+        with("volumes", VOLUMES.replace(" AA ", " AD ")).judged().fails("a device of volume pve-safe has failed");
         with("volumes", VOLUMES)
                 .with("btrfs", "1f2e-uuid 2")
                 .judged()
-                .fails("a device of the btrfs file system 1f2e-uuid is missing");
+                .fails("a device of btrfs file system 1f2e-uuid is missing");
     }
 
     @ParameterizedTest

@@ -24,8 +24,9 @@ final class SkewTest {
     @Test
     void membersThatAreApartBeyondTheDoubtFail() {
         bench(new Skew(), at(0, 10), at(700, 10), at(100, 5))
-                .fails("the clocks of pve1 and pve2 are 700 ms apart (measured to ±20 ms), more than 500 ms")
-                .showing("pve2: +700 ms ± 10 ms against this machine")
+                .fails(
+                        "the clocks of pve1 and pve2 are 700 ms apart (measured to ±20 ms), which exceeds the limit of 500 ms")
+                .showing("pve2: +700 ms ± 10 ms relative to this machine")
                 .advising("never step a running member")
                 .isTheSameAfter(at(0, 10), at(900, 20), at(100, 5))
                 .differsAfter(at(0, 10), at(100, 10), at(700, 5));
@@ -67,7 +68,7 @@ final class SkewTest {
     @Test
     void aMemberWithoutAClockIsNotAPass() {
         bench(new Skew(), at(0, 1), at(1, 1), new FakeSource().clockUnread("not read"))
-                .cannotTell("the clock of pve3 could not be read; the others agree");
+                .cannotTell("the clock of pve3 could not be read; the other clocks agree");
     }
 
     @Test
@@ -79,7 +80,7 @@ final class SkewTest {
     @Test
     void oneClockAloneTellsNothing() {
         bench(new Skew(), at(0, 1), new FakeSource().clockUnread("not read"))
-                .cannotTell("fewer than two members' clocks could be read");
+                .cannotTell("the clocks of fewer than two members could be read");
     }
 
     @Test

@@ -81,7 +81,7 @@ final class SynchronizedTest {
         on(chrony(offset, SOURCES)).passes("99.5 ms off");
         on(chrony(offset, SOURCES))
                 .under("time: { max_offset_ms: 99 }")
-                .fails("the clock is 99.5 ms from 172.17.0.2, more than 99 ms");
+                .fails("the clock is 99.5 ms off from 172.17.0.2, which exceeds the limit of 99 ms");
     }
 
     @Test
@@ -89,7 +89,7 @@ final class SynchronizedTest {
         on(chrony(
                         "7F7F0101,,10,1795301952.712753031,0.000000000,0.0,0.0,0.0,0.0,0.0,0.0,0.0,64.0,Normal",
                         "^,?,192.0.2.1,0,6,0,4294967295,0.0,0.0,0.0"))
-                .fails("chrony follows only its own local clock (7F7F0101)");
+                .fails("chrony uses only its local clock (7F7F0101)");
     }
 
     @Test
@@ -97,7 +97,7 @@ final class SynchronizedTest {
         on(chrony(
                         "00000000,,0,0.000000000,0.000000000,0.000000000,0.000000000,0.000,0.000,0.000,1.000000000,1.000000000,0.0,Not synchronised",
                         "^,?,192.0.2.1,0,6,0,4294967295,0.0,0.0,0.0"))
-                .fails("chrony says: Not synchronised")
+                .fails("chrony reports 'Not synchronised'")
                 .advising("chronyc -n sources");
     }
 
@@ -144,7 +144,8 @@ final class SynchronizedTest {
     void aDaemonThatSomebodyStartedByHandIsSeen() {
         String strays = section("strays", "chronyd (process 4711)");
         on(chrony(TRACKING, SOURCES).replace(section("strays", ""), strays))
-                .fails("chronyd (process 4711) runs outside of any service beside chrony: both pull at the same clock")
+                .fails(
+                        "chronyd (process 4711) is running outside its systemd service beside chrony: both pull at the same clock")
                 .refusesToMend("whoever started chronyd (process 4711)");
         on(node(Set.of()).replace(section("strays", ""), strays)).fails("is gone after the next boot");
     }
@@ -152,7 +153,7 @@ final class SynchronizedTest {
     @Test
     void maskedChronyIsToldWithTheWayBack() {
         on(node(List.of("Id=chrony.service\nActiveState=inactive\nUnitFileState=masked"), "no"))
-                .fails("no time daemon runs: chrony.service is masked")
+                .fails("no time daemon is running: chrony.service is masked")
                 .advising("systemctl unmask chrony");
     }
 
@@ -168,7 +169,7 @@ final class SynchronizedTest {
                         section("chrony-tracking", TRACKING),
                         section("chrony-sources", SOURCES),
                         section("timesyncd", "ServerAddress=192.0.2.1\nNTPMessage={ Leap=0 }")))
-                .fails("2 time daemons run at once and pull at the same clock: chrony, systemd-timesyncd")
+                .fails("2 conflicting time daemons are running: chrony, systemd-timesyncd")
                 .advising("systemctl disable --now systemd-timesyncd");
     }
 
@@ -198,7 +199,7 @@ final class SynchronizedTest {
                         Set.of("systemd-timesyncd"),
                         section("timesyncd", TIMESYNC),
                         section("timesyncd-last", Long.toString(NOW - 7200))))
-                .fails("the last synchronisation with 192.0.2.1 was 120 minutes ago");
+                .fails("the last synchronization with 192.0.2.1 was 120 minutes ago");
         on(node(Set.of("systemd-timesyncd"), section("timesyncd", TIMESYNC)))
                 .fails("has not synchronised since it started");
     }
@@ -208,7 +209,7 @@ final class SynchronizedTest {
         on(node(
                         Set.of("systemd-timesyncd"),
                         section("timesyncd", "ServerName=0.debian.pool.ntp.org\nServerAddress=192.0.2.1")))
-                .fails("systemd-timesyncd has no answer from any server");
+                .fails("systemd-timesyncd has received no response from any server");
     }
 
     @Test
@@ -217,7 +218,7 @@ final class SynchronizedTest {
                         List.of("Id=systemd-timesyncd.service\nActiveState=active\nUnitFileState=enabled"),
                         "no",
                         section("timesyncd", TIMESYNC)))
-                .fails("the kernel says that the clock is not synchronised");
+                .fails("the kernel reports the clock as unsynchronized");
     }
 
     private static final String NTP_VARIABLES = """
@@ -254,7 +255,7 @@ final class SynchronizedTest {
                                 "ntp-rv",
                                 "associd=0 status=c016 leap_alarm, sync_unspec, 1 event, restart,\nleap=11, stratum=16, offset=0.000"),
                         section("ntp-peers", NTP_PEERS)))
-                .fails("ntpd says that its clock is not synchronised (leap alarm)");
+                .fails("ntpd reports the clock as unsynchronized (leap alarm)");
     }
 
     @Test
@@ -291,7 +292,7 @@ final class SynchronizedTest {
     @ValueSource(
             strings = {"0/4 peers valid, clock unsynced", "4/4 peers valid, clock unsynced, clock offset is 843.2ms"})
     void openntpdThatIsNotSyncedFails(String status) {
-        on(node(Set.of("openntpd"), section("openntpd", status))).fails("openntpd says: clock unsynced");
+        on(node(Set.of("openntpd"), section("openntpd", status))).fails("openntpd reports 'clock unsynced'");
     }
 
     @Test
@@ -323,9 +324,9 @@ final class SynchronizedTest {
                     "time/holdfast.sources",
                     new ChronyFix.Sources(List.of(new HostName("ntp1.example.org"), new HostName("192.0.2.7")))),
             new Change.Validate("chronyd -p -f " + FILE + " >/dev/null", "the new time sources").byHand(""),
-            new Change.Validate("chronyd -p >/dev/null", "chrony's configuration as a whole"));
+            new Change.Validate("chronyd -p >/dev/null", "the complete chrony configuration"));
     private static final Change RELOAD = new Change.Reload(
-                    SLEW + " && chronyc reload sources", "let chrony read its sources anew")
+                    SLEW + " && chronyc reload sources", "reload the chrony sources")
             .byHand("chronyc reload sources");
 
     private static Change.Run onlyRun(Remedy.Steps steps) {

@@ -49,7 +49,7 @@ final class AccessCanTest {
                 .contains("there is no user eve@pve", "there is no guest 999");
         assertThat(said(cluster, 1, "alice@pve", "VM.Replicate", "/vms/100"))
                 .as("a privilege of Proxmox VE 9 on 8")
-                .contains("this release of Proxmox VE knows no privilege VM.Replicate");
+                .contains("this Proxmox VE version does not support the privilege VM.Replicate");
     }
 
     @Test
@@ -84,7 +84,8 @@ final class AccessCanTest {
         try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(3), AccessNodes.USER_CFG)) {
             cluster.node(3).file("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
             assertThat(said(cluster, 3, "alice@pve", "Sys.Modify", "/"))
-                    .contains("CANNOT TELL", "it depends on the member", "pve3 has another user.cfg than pve1, pve2");
+                    .contains(
+                            "CANNOT TELL", "it depends on the member", "pve3 has a different user.cfg than pve1, pve2");
             cluster.node(3).file("/etc/pve/user.cfg", AccessNodes.USER_CFG).file("/etc/pve/domains.cfg", "pve: x\n");
             assertThat(said(cluster, 0, "alice@pve", "Sys.Modify", "/"))
                     .as("rights do not depend on realms")

@@ -47,7 +47,7 @@ final class AccessDiffCommandTest {
             Path list = adopt(cluster, name);
             Invocation said = AccessNodes.access(cluster, "diff", "--policy", list.toString());
             assertThat(said.code()).as(said.out() + said.err()).isZero();
-            assertThat(said.out()).contains("cluster recorded", "as the list says");
+            assertThat(said.out()).contains("cluster recorded", "matches the access list");
         }
         String yaml = Files.readString(files.resolve("access.yml"));
         GoldenTest.compare("access-export", 0, yaml.replaceAll("found it at \\S+", "found it at <time>."));
@@ -127,7 +127,7 @@ final class AccessDiffCommandTest {
             Invocation said = AccessNodes.access(fleet, "diff", "--policy", list.toString());
             assertThat(said.code()).isEqualTo(2);
             assertThat(said.err()).contains("the policy has no list for c2n1");
-            assertThat(said.out()).contains("as the list says", "the policy has no list for it");
+            assertThat(said.out()).contains("matches the access list", "the policy has no list for it");
         }
     }
 
@@ -140,7 +140,7 @@ final class AccessDiffCommandTest {
             fleet.node(4).fault(new Fault.HangInAuthentication());
             Invocation said = AccessNodes.access(fleet, "diff", "--policy", list.toString());
             assertThat(said.code()).isEqualTo(3);
-            assertThat(said.out()).contains("as the list says", "c2n1 does not answer");
+            assertThat(said.out()).contains("matches the access list", "c2n1 does not answer");
             fleet.node(3).file("/etc/pve/user.cfg", "");
             Invocation export = AccessNodes.access(fleet, "export");
             assertThat(export.code()).isEqualTo(3);

@@ -57,7 +57,7 @@ final class BackupCheckTest {
         assertThat(damaged.out()).contains("whole: ", "damaged: " + cut);
         Invocation missing = check(cut, directory.resolve("none"));
         assertThat(missing.code()).isEqualTo(3);
-        assertThat(missing.err()).contains("none cannot be read: there is no such file");
+        assertThat(missing.err()).contains("none cannot be read: file not found");
     }
 
     private Path run(String command, String result) throws IOException, InterruptedException {

@@ -44,7 +44,7 @@ final class FirewallCanTest {
         assertThat(outside.out())
                 .contains("no           pve1: 203.0.113.9 does not reach tcp 8006", "by -A PVEFW-HOST-IN -j DROP");
 
-        assertThat(can(cluster, admin, "9100", "-l", "pve1").out()).contains("nothing waits on tcp 9100 there");
+        assertThat(can(cluster, admin, "9100", "-l", "pve1").out()).contains("nothing is listening on tcp 9100");
     }
 
     @Test

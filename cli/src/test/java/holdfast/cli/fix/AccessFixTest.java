@@ -88,7 +88,7 @@ final class AccessFixTest extends OwnState {
             cluster.share(LargeAccess.at(Instant.now(), 8).files());
             Invocation fixed = fix(cluster, "--checks", "access.orphaned-acls,access.unknown-privileges");
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
-            assertThat(fixed.out()).contains("remove the entries of the user ghost@pve, who does not exist");
+            assertThat(fixed.out()).contains("remove the entries of nonexistent user ghost@pve");
             assertThat(lines(cluster, ".*(ghost@pve|departed|/pool/dissolved|vanished).*"))
                     .isEmpty();
             assertThat(lines(cluster, "role:Legacy:.*")).containsExactly("role:Legacy:VM.Audit:");
@@ -166,8 +166,8 @@ final class AccessFixTest extends OwnState {
 
             Invocation shown = dry(cluster, words);
             assertThat(shown.out())
-                    .contains("give the token ci@pve!run privilege separation")
-                    .contains("remove the entry Administrator on / for mallory@pve");
+                    .contains("enable privilege separation for token ci@pve!run")
+                    .contains("remove the ACL entry Administrator on / for mallory@pve");
             List<String> planned = commands(newest(cluster));
             assertThat(cluster.node(3).read("/etc/pve/user.cfg")).isEqualTo(GROWN);
 
@@ -263,7 +263,7 @@ final class AccessFixTest extends OwnState {
                     Stream.concat(Stream.of("--revoke"), Stream.of(words)).toArray(String[]::new));
             assertThat(removed.code()).as(removed.out() + removed.err()).isZero();
             assertThat(removed.out().replaceAll("\\s+", " "))
-                    .contains("--revoke was given: ci@pve!run goes, though the access list marks it as in_use");
+                    .contains("--revoke was given: ci@pve!run will be removed despite in_use in the access list");
             assertThat(lines(cluster, "token:.*")).isEmpty();
         }
     }

@@ -65,8 +65,8 @@ final class AliasedNodeTest extends OwnState {
             repeat(cluster, ", holdfast: { sshd: { root_login: prohibit-password } }");
             Invocation dry = dry(cluster, "--checks", "sshd.root-login");
             assertThat(unwrapped(dry))
-                    .contains("not mended here pve1 sshd.root-login pve1 and pve1-ip are one machine, "
-                            + "and their policies differ in sshd.root_login • ");
+                    .contains(
+                            "not mended here pve1 sshd.root-login pve1 and pve1-ip are the same machine, but their policies differ in sshd.root_login • ");
             assertThat(dry.code()).isEqualTo(1);
         }
     }

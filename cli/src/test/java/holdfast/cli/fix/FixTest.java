@@ -355,7 +355,7 @@ final class FixTest extends OwnState {
                             "sshd.root-login");
             assertThat(run.out())
                     .contains(
-                            "this run logs in as root from 127.0.0.1, and would lock itself out",
+                            "holdfast logged in as root from 127.0.0.1, so this fix would lock it out",
                             "ansible_user=ops -b");
             assertThat(run.code()).isEqualTo(1);
             assertThat(cluster.node(1).snapshot()).isEqualTo(before);
@@ -510,7 +510,7 @@ final class FixTest extends OwnState {
             Invocation run = putBack(cluster, 4);
             assertThat(run.out())
                     .contains(
-                            "put back as it was: validate: sshd -t accepts all files together",
+                            "put back as it was: validate: the complete sshd configuration",
                             "/etc/ssh/sshd_config.d/50-old.conf line 3: Bad configuration option: Foo");
             assertThat(ended(journal(run), State.ROLLED_BACK)).containsExactly("pve1");
         }
@@ -552,8 +552,7 @@ final class FixTest extends OwnState {
             Map<String, String> before = configuration(cluster.node(1));
             Invocation run = fix(cluster, "--checks", "sshd.*");
             assertThat(run.out())
-                    .contains(
-                            "root's login between pve1 and pve2 does not work any more: root@192.0.2.12: Permission denied");
+                    .contains("root login between pve1 and pve2 no longer works: root@192.0.2.12: Permission denied");
             assertThat(run.code()).isEqualTo(4);
             assertThat(configuration(cluster.node(1))).isEqualTo(before);
         }
@@ -619,11 +618,11 @@ final class FixTest extends OwnState {
             Invocation run = putBack(cluster, 5);
             assertThat(run.out())
                     .contains(
-                            "A PERSON MUST LOOK: ",
+                            "MANUAL INTERVENTION REQUIRED: ",
                             "'sh /var/lib/holdfast/%s/rollback' puts it back"
                                     .formatted(journal(run).id()),
-                            "c1n1 (not known, a person must look)",
-                            "c2n1 (not touched, the run stopped before)");
+                            "c1n1 (unconfirmed, manual intervention required)",
+                            "c2n1 (skipped, run aborted)");
             assertThat(ended(journal(run), State.UNCONFIRMED)).containsExactly("c1n1");
             assertThat(configuration(cluster.node(2))).isEqualTo(before);
             assertThat(Program.of(cluster).run("history", journal(run).id()).out())

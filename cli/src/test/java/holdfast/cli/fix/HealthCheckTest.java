@@ -38,7 +38,7 @@ final class HealthCheckTest extends OwnState {
     void changeThatBreaksLoginToItselfIsRolledBack() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.11.while", ROOT_LOGIN);
-            assertRolledBack(cluster, "root's login from pve1 to itself does not work any more");
+            assertRolledBack(cluster, "root login from pve1 to itself does not work any more");
         }
     }
 
@@ -46,7 +46,7 @@ final class HealthCheckTest extends OwnState {
     void changeThatBreaksApiProxyingIsRolledBack() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/proxy.while", ROOT_LOGIN);
-            assertRolledBack(cluster, "API proxying from pve1 to pve2 does not work any more: HTTP/1.1 595");
+            assertRolledBack(cluster, "API proxying from pve1 to pve2 no longer works: HTTP/1.1 595");
         }
     }
 
@@ -77,7 +77,7 @@ final class HealthCheckTest extends OwnState {
 
             assertThat(refused.code()).isNotZero();
             assertThat(refused.out().replaceAll("\\s+", " "))
-                    .contains("root's login between pve1 and pve2 could not be tested before the change");
+                    .contains("root login between pve1 and pve2 could not be tested before the change");
             assertThat(node.has(ROOT_LOGIN)).isFalse();
             assertThat(node.exchanges())
                     .filteredOn(exchange -> exchange.printed().contains(" 255 " + TIMED_OUT))
@@ -94,7 +94,7 @@ final class HealthCheckTest extends OwnState {
 
             assertThat(fixed.code()).as(fixed.out()).isZero();
             assertThat((fixed.out() + fixed.err()).replaceAll("\\s+", " "))
-                    .contains("root's login between pve1 and pve2 fails before the change and is not verified");
+                    .contains("root login between pve1 and pve2 fails before the change and is not verified");
         }
     }
 

@@ -368,7 +368,7 @@ final class UndoTest extends OwnState {
             assertThat(state(node)).isEqualTo(fixed);
             assertThat(Program.of(cluster).run("history", first).out())
                     .contains("pve1, by " + undo)
-                    .endsWith("there is nothing to undo\n");
+                    .endsWith("nothing to undo\n");
         }
     }
 

@@ -47,8 +47,7 @@ final class AnsibleFilesTest {
         Invocation run = Invocation.of(
                 "scan", "--ansible-config", configuration.toString(), "-l", "pve", "--checks", "time.skew");
 
-        assertThat(run.err())
-                .contains("the login is ops, root is reached with sudo, as %s says".formatted(configuration));
+        assertThat(run.err()).contains("the login is ops, sudo to become root, as %s says".formatted(configuration));
         assertThat(run.code()).isEqualTo(3);
         Invocation other = Invocation.of(
                 "scan",
@@ -60,7 +59,7 @@ final class AnsibleFilesTest {
                 "time.skew",
                 "-u",
                 "eve");
-        assertThat(other.err()).contains("root is reached with sudo").doesNotContain("the login is");
+        assertThat(other.err()).contains("sudo to become root").doesNotContain("the login is");
     }
 
     @Test
@@ -111,7 +110,7 @@ final class AnsibleFilesTest {
                 "inventory", "list", "-i", directory.resolve("hosts").toString(), "--vault-password-file", empty + "");
 
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("the vault's password: %s gives no password".formatted(empty));
+        assertThat(run.err()).contains("vault password file %s provided an empty password".formatted(empty));
     }
 
     @Test

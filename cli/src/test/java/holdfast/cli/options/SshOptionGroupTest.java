@@ -33,8 +33,8 @@ final class SshOptionGroupTest {
         assertThat(usersOf("ops", List.of()))
                 .containsExactly(Optional.of("root"), Optional.of("root"), Optional.of("ops"));
         assertThat(notes)
-                .containsExactly("-u ops is not used for pve1 and 1 more: the inventory says root there;"
-                        + " -e ansible_user=ops outranks it");
+                .containsExactly(
+                        "-u ops is ignored for pve1 and 1 more because the inventory sets root; to override it, use -e ansible_user=ops");
     }
 
     @Test
@@ -42,8 +42,8 @@ final class SshOptionGroupTest {
         assertThat(usersOf("ops", List.of("ansible_user='{{ vault_user }}' vault_user=hidden")))
                 .containsOnly(Optional.of("hidden"));
         assertThat(notes)
-                .containsExactly("-u ops is not used for pve1 and 2 more: the inventory says something else there;"
-                        + " -e ansible_user=ops outranks it");
+                .containsExactly(
+                        "-u ops is ignored for pve1 and 2 more because the inventory sets something else; to override it, use -e ansible_user=ops");
     }
 
     @ParameterizedTest

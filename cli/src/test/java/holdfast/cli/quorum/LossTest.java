@@ -69,18 +69,19 @@ final class LossTest {
     void cephIsAskedOnAMemberThatStaysAboutAllDaemonsOfThoseThatGo() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(5).ceph()) {
             assertThat(said(cluster, 0, "--without", "pve1"))
-                    .contains("Ceph can go on without mon.pve1, osd.0, osd.1, mds.pve1");
+                    .contains("Ceph can tolerate losing mon.pve1, osd.0, osd.1, mds.pve1");
             assertThat(asked(cluster.node(1))).isEmpty();
             assertThat(asked(cluster.node(2)))
                     .hasSize(6)
                     .anyMatch(call -> call.startsWith("node ls"))
                     .anyMatch(call -> call.startsWith("osd ok-to-stop 0 1 "));
             // Each of them alone could go.
-            assertThat(said(cluster, 0, "--without", "pve4")).contains("Ceph can go on without mon.pve4, osd.6, osd.7");
+            assertThat(said(cluster, 0, "--without", "pve4"))
+                    .contains("Ceph can tolerate losing mon.pve4, osd.6, osd.7");
             assertThat(said(cluster, 1, "--without", "pve4,pve5"))
                     .contains(
                             "NO-GO",
-                            "Ceph cannot go on without osd.6, osd.7, osd.8, osd.9: unsafe to stop osd(s) at this time",
+                            "Ceph cannot tolerate losing osd.6, osd.7, osd.8, osd.9: unsafe to stop osd(s) at this time",
                             "on pve1: ceph health detail");
             JsonNode ceph = json(cluster, "--without", "pve4,pve5").get("ceph");
             assertThat(ceph.get("decision").asString()).isEqualTo("no-go");
@@ -229,7 +230,7 @@ final class LossTest {
         try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
             runs(cluster.node(2), 200, "memory: 16384\nscsi0: nas:200/disk.qcow2,size=8G\n[old]\nmemory: 1\n");
             assertThat(said(cluster, 0, "--without", "pve2", "--guests"))
-                    .contains("1 guest of pve2 needs 16 GiB, and the others have 40 GiB free");
+                    .contains("1 guest on pve2 needs 16 GiB, and the other members have 40 GiB free");
             assertThat(said(cluster, 0, "--without", "pve2")).doesNotContain("GiB");
             runs(cluster.node(2), 201, "memory: 2048\nscsi0: local-lvm:vm-201-disk-0,size=8G\n");
             assertThat(said(cluster, 0, "--without", "pve2"))
@@ -257,7 +258,7 @@ final class LossTest {
                         {"node_request":{"pve3":{"maintenance":1}},"node_status":{"pve1":"online","pve2":"online","pve3":"%s"}}
                         """.formatted(state));
                 assertThat(said(cluster, 1, "--without", "pve2", "--guests", "--all-present"))
-                        .contains("pve3 takes no guests: it is in HA maintenance mode");
+                        .contains("pve3 cannot accept guests: it is in HA maintenance mode");
             }
             assertThat(said(cluster, 0, "--without", "pve2", "--all-present"))
                     .contains("2 of 3 votes would be left", "! pve3 is in HA maintenance mode");

@@ -117,7 +117,7 @@ final class QuorumCommandTest {
                     .contains("GO", "4 of 5 votes present, 3 needed, 1 more may go", "pve5 is missing");
             // Rolling work wants the first one back before the next.
             assertThat(reason(cluster, 1, "--without", "pve4", "--all-present")).contains("pve5 is missing");
-            assertThat(reason(cluster, 0, "--without", "pve4")).contains("3 of 5 votes would be left, 3 are needed");
+            assertThat(reason(cluster, 0, "--without", "pve4")).contains("3 of 5 votes would remain, 3 are needed");
             assertThat(reason(cluster, 0, "--without", "pve5")).contains("nothing is lost");
             assertThat(reason(cluster, 1, "--without", "pve4,pve3")).contains("2 of 5 votes would be left");
         }
@@ -196,7 +196,7 @@ final class QuorumCommandTest {
             assertThat(said.code()).as(said.out() + said.err()).isEqualTo(1);
             assertThat(said.out().replaceAll("\\s+", " "))
                     .contains(
-                            "1 of 3 votes would be left, 2 are needed; pve3 is away and did not answer",
+                            "1 of 3 votes would remain, 2 are needed; pve3 is away and did not answer",
                             "when enough others had answered");
         }
     }
@@ -254,7 +254,7 @@ final class QuorumCommandTest {
                     .containsPattern("pve3 +NOT QUORATE");
             cluster.heal().stopCorosync(cluster.node(2), cluster.node(3));
             cluster.lowerExpected(cluster.node(1), 1);
-            assertThat(reason(cluster, 1)).contains("when 2 votes are there again, on any member: pvecm expected 3");
+            assertThat(reason(cluster, 1)).contains("once 2 votes are present again, on any member: pvecm expected 3");
             cluster.stopCorosync(cluster.node(1));
             assertThat(reason(cluster, 1))
                     .contains("no quorum: corosync is stopped on pve1, pve2, pve3", "systemctl start corosync");
@@ -290,7 +290,7 @@ final class QuorumCommandTest {
             assertThat(loss.get("haResources").isNull()).isTrue();
             assertThat(loss.get("guests")).hasSize(3);
             assertThat(reason(cluster, 0, "--without", "pve1"))
-                    .contains("its HA resources are not known", "HA could not be read, so fencing is not told");
+                    .contains("HA resources unknown", "HA could not be read, so fencing is not told");
         }
     }
 
@@ -328,7 +328,7 @@ final class QuorumCommandTest {
             cluster.votes(cluster.node(1), 3);
             assertThat(reason(cluster, 1)).contains("the loss of pve1 (3 votes) alone would cost quorum");
             assertThat(reason(cluster, 0, "--without", "pve2,pve3"))
-                    .contains("3 of 5 votes would be left, 3 are needed");
+                    .contains("3 of 5 votes would remain, 3 are needed");
             assertThat(reason(cluster, 1, "--without", "pve1")).contains("2 of 5 votes would be left");
         }
     }

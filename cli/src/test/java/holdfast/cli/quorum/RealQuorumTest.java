@@ -139,7 +139,7 @@ class RealQuorumTest {
             cluster.node("pve1").await("four left", "corosync-quorumtool -s | grep -q '^Nodes: *4$'");
             assertThat(says(0)).contains("GO lab 4 of 5 votes present, 3 needed, 1 more may go", "pve5 is missing");
             assertThat(says(1, "--all-present")).contains("pve5 is missing");
-            assertThat(says(0, "--without", "pve4")).contains("3 of 5 votes would be left, 3 are needed");
+            assertThat(says(0, "--without", "pve4")).contains("3 of 5 votes would remain, 3 are needed");
             assertThat(says(1, "--without", "pve4,pve3")).contains("2 of 5 votes would be left");
             cluster.node("pve5").startCorosync();
             settle(0, "--all-present");
@@ -161,7 +161,7 @@ class RealQuorumTest {
     void predictionMatchesCorosyncAfterMembersStop() {
         cluster = SharedCluster.fresh(Release.TRIXIE);
         assertThat(says(0, "--plan")).contains("GO lab 3 of 3 votes present, 2 needed, 1 more may go");
-        assertThat(says(0, "--without", "pve3")).contains("2 of 3 votes would be left, 2 are needed");
+        assertThat(says(0, "--without", "pve3")).contains("2 of 3 votes would remain, 2 are needed");
         assertThat(says(1, "--without", "pve2,pve3")).contains("1 of 3 votes would be left");
 
         cluster.node("pve3").stopCorosync();
@@ -182,7 +182,7 @@ class RealQuorumTest {
             settle(0);
             cluster.node("pve2").hangClusterFiles();
             assertThat(says(1)).contains("pve2: /etc/pve does not answer");
-            assertThat(says(0, "--without", "pve2")).contains("2 of 3 votes would be left, 2 are needed");
+            assertThat(says(0, "--without", "pve2")).contains("2 of 3 votes would remain, 2 are needed");
             // Root's keys lie there, too, so its login hangs, and corosync goes on counting the member.
             assertThat(says(3, "-e", "ansible_user=root", "--without", "pve1"))
                     .contains("the login to pve2 hangs, as root's does where /etc/pve hangs");
@@ -206,7 +206,7 @@ class RealQuorumTest {
         try (RealCluster two = RealCluster.start(2, Release.BOOKWORM)) {
             cluster = two;
             assertThat(says(1, "--plan")).contains("2 of 2 votes present, 2 needed: none may go", "impossible");
-            assertThat(says(1, "--without", "pve2")).contains("1 of 2 votes would be left, 2 are needed");
+            assertThat(says(1, "--without", "pve2")).contains("1 of 2 votes would remain, 2 are needed");
         }
         try (RealCluster two =
                 RealCluster.of(2, Release.BOOKWORM).quorum("two_node: 1").start()) {
@@ -231,7 +231,7 @@ class RealQuorumTest {
             assertThat(says(0, "--without", "pve2")).contains("2 of 3 votes would be left");
             cluster.stopDeviceHost();
             two.nodes().forEach(RealNode::awaitDeviceGone);
-            assertThat(says(1)).contains("2 of 3 votes present, 2 needed: none may go", "counted by nobody");
+            assertThat(says(1)).contains("2 of 3 votes present, 2 needed: none may go", "not counted by any member");
         }
     }
 

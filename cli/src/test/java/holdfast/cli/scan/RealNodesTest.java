@@ -151,25 +151,25 @@ class RealNodesTest {
         String check = "pve2 sshd.break-glass";
         assertThat(breakGlass("ops").with("pass")).containsExactly(check);
         assertThat(breakGlass("root").message("pve2", "sshd.break-glass"))
-                .startsWith("nobody is left who could get in in an emergency: root: PermitRootLogin no");
+                .startsWith("no break-glass user can log in and become root: root: PermitRootLogin no");
         node(2).sh("useradd -m -s /bin/bash rescue && install -d -o rescue -g rescue /home/rescue/.ssh"
                 + " && install -o rescue -m 600 ~ops/.ssh/authorized_keys /home/rescue/.ssh/");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .startsWith("rescue: it cannot become root with sudo");
+                .startsWith("rescue: the user cannot become root with sudo");
         for (String rule : List.of("(ALL, !root) NOPASSWD: ALL", "(root) NOPASSWD: /usr/bin/id")) {
             node(2).sh("echo 'rescue ALL=" + rule + "' >/etc/sudoers.d/rescue");
             assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
                     .as(rule)
-                    .contains("it cannot become root with sudo");
+                    .contains("the user cannot become root with sudo");
         }
         node(2).sh("echo 'rescue ALL=(ALL) NOPASSWD: ALL, PASSWD: ALL' >/etc/sudoers.d/rescue");
         assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
-                .contains("sudo asks for its password, and it has none");
+                .contains("sudo requires the user's password, but none is set");
         // Debian's sshd lets a group of the owner alone write.
         node(2).sh(
                         "echo 'rescue ALL=(ALL) NOPASSWD: /usr/bin/id, ALL' >/etc/sudoers.d/rescue; chmod 775 /home/rescue/.ssh");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .startsWith("ops, rescue can log in by key and become root, verified by a login");
+                .startsWith("ops, rescue can log in with a key and become root, verified by a login");
         node(2).sh("echo 'account required pam_succeed_if.so user != rescue' >>/etc/pam.d/sshd");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
                 .startsWith("rescue: sshd refused a login with a listed key");
@@ -181,7 +181,7 @@ class RealNodesTest {
                 .startsWith("rescue: sshd accepts none of its keys: command= replaces the shell");
         node(2).sh("chown root /home/rescue/.ssh/authorized_keys");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .startsWith("rescue: it may not read its own keys in /home/rescue/.ssh/authorized_keys");
+                .startsWith("rescue: the user cannot read the key file /home/rescue/.ssh/authorized_keys");
         node(2).sh("chown rescue /home/rescue/.ssh/authorized_keys; chmod 777 /home/rescue/.ssh; usermod -e 1 rescue");
         assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
                 .contains("nobody is left", "expired", "others may write to /home/rescue/.ssh");

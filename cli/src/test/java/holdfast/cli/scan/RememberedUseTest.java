@@ -70,7 +70,7 @@ final class RememberedUseTest {
 
             Files.writeString(policy, "access: { unused_days: 4 }\n");
             assertThat(finding(cluster, policy, store).toString())
-                    .contains("\"fail\"", "not used for 4 days, or new: bob@pve", "last used on ");
+                    .contains("\"fail\"", "accounts with no recorded use in the last 4 days: bob@pve", "last used on ");
         }
     }
 }

@@ -70,7 +70,7 @@ final class ScanDiscoverTest {
             assertThat(run.out())
                     .contains(
                             "discovery: inventory and member lists of 1 cluster differ", "✗ pve3  not in the inventory")
-                    .contains("a member of cluster practice at 192.0.2.13, says pve1, pve2");
+                    .contains("member of cluster practice at 192.0.2.13, according to pve1, pve2");
             Invocation report = ScanTest.valid(scan(cluster, two, "--discover", "--format", "json"));
             var missing = report.json().get("discovery").get("notInInventory");
             assertThat(missing).hasSize(1);
@@ -122,7 +122,7 @@ final class ScanDiscoverTest {
                     Files.readString(cluster.inventory()) + "    pve9: { ansible_host: 127.0.0.1, ansible_port: 1 }\n");
             Invocation run = scan(cluster, more, "--discover");
             assertThat(run.code()).isEqualTo(3);
-            assertThat(run.out()).contains("✗ pve9  in no cluster's list");
+            assertThat(run.out()).contains("✗ pve9  not listed by any cluster");
         }
     }
 
@@ -132,7 +132,7 @@ final class ScanDiscoverTest {
             cluster.node(2).file("/etc/corosync/corosync.conf", "totem {\n");
             Invocation run = scan(cluster, cluster.inventory(), "--discover");
             assertThat(run.code()).isEqualTo(3);
-            assertThat(run.out()).contains("? pve2  its cluster could not be told");
+            assertThat(run.out()).contains("? pve2  its cluster unknown");
         }
     }
 

@@ -74,7 +74,7 @@ final class ScanTest {
             assertThat(run.with("unknown")).isEmpty();
             assertThat(run.with("pass")).hasSize(3 * 20 + 42);
             // Whatever is refused comes three seconds later, here as on a genuine node.
-            assertThat(run.out()).contains("pveproxy answers on port 8006 over TLS (200 OK)");
+            assertThat(run.out()).contains("pveproxy responds on port 8006 over TLS (200 OK)");
             assertThat(run.code()).isZero();
             assertThat(run.err()).isEmpty();
         }

@@ -27,13 +27,13 @@ final class SurvivalScanTest {
     enum Fault {
         OUTDATED_BOOT_PARTITION(
                 "pve1 host.boots",
-                "the boot partition 1234-ABCD does not have the kernel 6.8.12-11-pve",
+                "boot partition 1234-ABCD does not have the kernel 6.8.12-11-pve",
                 node -> node.file("/sys/firmware/efi/fw_platform_size", "64\n")
                         .file("/etc/kernel/proxmox-boot-uuids", "1234-ABCD\n")
                         .bootPartition("/dev/disk/by-uuid/1234-ABCD", false)),
         MISSING_BOOT_PARTITION(
                 "pve1 host.boots",
-                "the boot partition 9999-FFFF is not there",
+                "boot partition 9999-FFFF is missing",
                 node -> node.file("/sys/firmware/efi/fw_platform_size", "64\n")
                         .file("/etc/kernel/proxmox-boot-uuids", "1234-ABCD\n9999-FFFF\n")
                         .bootPartition("/dev/disk/by-uuid/1234-ABCD", true)),
@@ -73,7 +73,7 @@ final class SurvivalScanTest {
                 node -> node.file("/proc/spl/kstat/zfs/rpool/state", "DEGRADED\n")),
         DISK_THAT_EXPECTS_TO_FAIL(
                 "pve1 storage.redundancy",
-                "the disk sda expects to fail soon",
+                "SMART predicts that disk sda will fail soon",
                 node -> node.file("/state/smart-sda", "8\n")),
         FULL_DISK("pve1 storage.redundancy", "/ is 96 % full", node -> node.file("/state/df", "96\n")),
         OLDER_QEMU(
@@ -84,7 +84,7 @@ final class SurvivalScanTest {
                         node.read("/state/packages").replace("qemu-kvm 9.2.0-7", "qemu-kvm 8.1.5-6"))),
         MEMBER_THAT_REFUSES(
                 "cluster practice cluster.member-login",
-                "root of pve1 cannot log in to pve2: Host key verification failed.",
+                "root on pve1 cannot log in to pve2: Host key verification failed.",
                 node -> node.file("/state/ssh-192.0.2.12", "Host key verification failed.\n"));
 
         private final String finding;

@@ -123,7 +123,7 @@ final class FormerScheduleStateTest {
 
         Files.writeString(service, sealed(former).replace("Environment=HOME", "Environment=LANG=C\nEnvironment=HOME"));
         assertThatThrownBy(() -> FormerScheduleState.services(systemd, Set.of()))
-                .hasMessageContaining("was changed by somebody");
+                .hasMessageContaining("was edited manually");
     }
 
     private static String sealed(String text) {

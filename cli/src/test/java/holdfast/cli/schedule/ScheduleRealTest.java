@@ -146,7 +146,7 @@ final class ScheduleRealTest {
                 .doesNotContain("PRIVATE KEY");
 
         Ran status = holdfast("schedule status nightly");
-        assertThat(status.out()).contains("active, enabled", "finished, with findings (exit code 1)");
+        assertThat(status.out()).contains("active, enabled", "completed with findings (exit code 1)");
         assertThat(status.out()).doesNotContain("changed", "foreign");
         assertThat(status.exit()).isZero();
 
@@ -159,7 +159,7 @@ final class ScheduleRealTest {
         assertThat(node.exec("systemctl start holdfast-nightly.service").exit()).isNotZero();
         assertThat(property("holdfast-nightly.service", "ExecMainStatus")).isEqualTo("3");
         Ran failed = holdfast("schedule status");
-        assertThat(failed.out()).contains("could not be told, stored or delivered (exit code 3)");
+        assertThat(failed.out()).contains("unknown, stored or delivered (exit code 3)");
         assertThat(failed.exit()).isEqualTo(1);
         node.sh("sed -i 's/ansible_host: [0-9.]*, ansible_port: 9/ansible_host: " + node.address()
                 + "/' /etc/holdfast/fleet.yml");
@@ -170,10 +170,10 @@ final class ScheduleRealTest {
                 .contains("changed     /etc/systemd/system/holdfast-nightly.service");
         Ran again = holdfast("schedule install --name nightly --credential ssh-key=/root/key" + SCAN);
         assertThat(again.exit()).isEqualTo(2);
-        assertThat(again.err()).contains("was changed by somebody", "drop-in");
+        assertThat(again.err()).contains("was edited manually", "drop-in");
         Ran kept = holdfast("schedule remove nightly");
         assertThat(kept.exit()).isEqualTo(2);
-        assertThat(kept.err()).contains("was changed by somebody", "--force");
+        assertThat(kept.err()).contains("was edited manually", "--force");
         assertThat(property("holdfast-nightly.timer", "ActiveState")).isEqualTo("active");
 
         Ran removed = holdfast("schedule remove nightly --force");

@@ -100,7 +100,7 @@ final class ScheduleTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "-i FLEET --colour | Unknown option: '--colour'",
+                "-i FLEET --colour | unknown option '--colour'",
                 "-i FLEET -k | -k asks for a password",
                 "-i FLEET -K | holdfast.sudo-password=FILE",
                 "-i DIR/none.yml | none.yml",
@@ -167,14 +167,13 @@ final class ScheduleTest {
                         "\nLoadCredentialEncrypted=holdfast.sudo-password:/etc/holdfast/sudo.cred\n",
                         "\nEnvironment=PGPASSFILE=%d/pgpass\n")
                 .doesNotContain("SECRET");
-        assertThat(printed.err()).contains("there is no file /etc/holdfast/sudo.cred");
+        assertThat(printed.err()).contains("file not found: /etc/holdfast/sudo.cred");
     }
 
     @Test
     void whatTheServicesUserCannotReadIsNoted() throws IOException {
         Files.setPosixFilePermissions(inventory, PosixFilePermissions.fromString("rw-------"));
-        assertThat(print("", "-i", inventory.toString()).err())
-                .contains(inventory + "", "the user that exists only while the scan runs");
+        assertThat(print("", "-i", inventory.toString()).err()).contains(inventory + "", "the service's dynamic user");
     }
 
     @Test

@@ -161,9 +161,9 @@ final class SettingsReaderTest {
             delimiter = '|',
             value = {
                 "inventroy: x | :1:1: there is no setting \"inventroy\"; did you mean \"inventory\"?",
-                "forks: many | :1:8: forks takes 1 to 1000, not \"many\"",
-                "forks: 0 | :1:8: forks takes 1 to 1000, not \"0\"",
-                "forks: '2000' | :1:8: forks takes 1 to 1000, not \"2000\"",
+                "forks: many | :1:8: forks expects 1 to 1000, not \"many\"",
+                "forks: 0 | :1:8: forks expects 1 to 1000, not \"0\"",
+                "forks: '2000' | :1:8: forks expects 1 to 1000, not \"2000\"",
                 "inventory: | :1:1",
                 "inventory: {a: b} | not a map",
                 "[a, b] | settings are written as \"inventory: fleet.yml\", a line each, and this is a list",
@@ -177,7 +177,7 @@ final class SettingsReaderTest {
     @Test
     void aMisspeltVariableIsTold() {
         assertThat(read(Map.of("HOLDFAST_FROKS", "5", "HOLDFAST_CACHE", "none")).ignored())
-                .containsExactly("the variable HOLDFAST_FROKS means nothing; did you mean HOLDFAST_FORKS?");
+                .containsExactly("ignoring unknown variable HOLDFAST_FROKS; did you mean HOLDFAST_FORKS?");
     }
 
     @Test

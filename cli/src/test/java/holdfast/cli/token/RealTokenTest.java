@@ -175,7 +175,7 @@ final class RealTokenTest extends OwnState {
         assertThat(says(0, create("ci@pve!deploy", "--secret-file", file.toString())))
                 .contains(
                         "made ci@pve!deploy",
-                        "200 for /version, asked of pve1, pve2, pve3",
+                        "status 200 for /version on pve1, pve2, pve3",
                         "403 for /cluster/status, for which it lacks Sys.Audit on /");
         String secret = Files.readString(file).strip();
         assertThat(UUID.fromString(secret)).hasToString(secret);
@@ -213,7 +213,7 @@ final class RealTokenTest extends OwnState {
                                 "rev@pve!vault",
                                 "--secret-command",
                                 "umask 077; { echo \"$HOLDFAST_TOKEN\"; cat; } > '%s'".formatted(vault))))
-                .contains("handed to the command");
+                .contains("piped to the command");
         List<String> handed = Files.readAllLines(vault);
         assertThat(handed).hasSize(2).first().isEqualTo("rev@pve!vault");
         assertThat(version(first(), "rev@pve!vault", handed.get(1))).isEqualTo(200);
@@ -221,7 +221,7 @@ final class RealTokenTest extends OwnState {
         String usersBefore = users();
         String secretsBefore = secrets();
         assertThat(says(4, create("rev@pve!lost", "--secret-command", "cat >/dev/null; exit 1")))
-                .contains("the command ended with 1", "the token rev@pve!lost is not there");
+                .contains("--secret-command exited with status 1", "the token rev@pve!lost is not there");
         assertThat(users()).isEqualTo(usersBefore);
         assertThat(secrets()).isEqualTo(secretsBefore);
 
@@ -260,7 +260,7 @@ final class RealTokenTest extends OwnState {
                                 "diag@pve!two",
                                 "--secret-file",
                                 directory.resolve("two.secret").toString())))
-                .contains("200 for /version, asked of pve1, pve3; not told by pve2: ");
+                .contains("status 200 for /version on pve1, pve3; not told by pve2: ");
     }
 
     @Test
@@ -440,7 +440,7 @@ final class RealTokenTest extends OwnState {
                         "/vms/4711",
                         "--secret-from",
                         kept("works", secret).toString()))
-                .containsEntry("path", "wrong there is no guest 4711 in this cluster")
+                .containsEntry("path", "wrong guest 4711 does not exist in this cluster")
                 .hasEntrySatisfying("authentication", step -> assertThat(step).startsWith("right"));
         assertThat(diagnosed(
                         1,
@@ -467,12 +467,12 @@ final class RealTokenTest extends OwnState {
         made("off@pve", "ci", in(30));
         first().sh("pveum user modify off@pve --enable 0");
         assertThat(diagnosed(1, "off@pve!ci").get("token"))
-                .isEqualTo("wrong its user off@pve is disabled: none of its tokens is let in");
+                .isEqualTo("wrong user off@pve is disabled, so all of its tokens are rejected");
         made("diag@pve", "empty", in(30));
         first().sh(
                         "grep -v '^diag@pve!empty ' /etc/pve/priv/token.cfg >/root/left; cat /root/left >/etc/pve/priv/token.cfg");
         assertThat(diagnosed(1, "diag@pve!empty").get("token"))
-                .isEqualTo("wrong token.cfg has no secret for it: nobody can be let in with it");
+                .isEqualTo("wrong token.cfg has no secret for the token, so it cannot authenticate");
         assertThat(diagnosed(1, "diag@pve!nosuch").get("token"))
                 .startsWith("wrong diag@pve has no token named nosuch; it has ");
     }
@@ -509,7 +509,7 @@ final class RealTokenTest extends OwnState {
                         "diag@pve!proxy",
                         "--secret-from",
                         kept("proxy", secret).toString()))
-                .containsEntry("API reachable", "wrong pve2: nothing listens on port 8006")
+                .containsEntry("API reachable", "wrong pve2: nothing is listening on port 8006")
                 .containsEntry("services", "wrong pve2: pveproxy.service is inactive")
                 .hasEntrySatisfying("authentication", step -> assertThat(step).startsWith("unknown pve2:"));
     }

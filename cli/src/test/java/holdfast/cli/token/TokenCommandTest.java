@@ -143,7 +143,7 @@ final class TokenCommandTest extends OwnState {
                                     ID,
                                     "--secret-command",
                                     "{ echo \"$HOLDFAST_TOKEN\"; cat; } > '%s'".formatted(vault))))
-                    .contains("its secret handed to the command");
+                    .contains("its secret piped to the command");
             assertThat(Files.readAllLines(Path.of(vault))).hasSize(2).first().isEqualTo(ID);
 
             ByteArrayOutputStream screen = new ByteArrayOutputStream();
@@ -276,7 +276,7 @@ final class TokenCommandTest extends OwnState {
             used(cluster.node(1), ID + "-r2", "198.51.100.7", Instant.now(), "GET /api2/json/nodes", 200);
             used(cluster.node(2), ID, "198.51.100.8", Instant.now().plusSeconds(5), "GET /api2/json/nodes", 200);
             assertThat(says(cluster, 1, "rotate", ID, "-l", "pve1"))
-                    .contains("whether " + ID + "-r2 is used is not known", "the access log of pve2 was not asked for");
+                    .contains("whether " + ID + "-r2 is used is not known", "the access log of pve2 was not collected");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).contains("token:" + ID + ":");
             assertThat(says(cluster, 1, "rotate", ID))
                     .contains("but not from 198.51.100.8, from where " + ID + " was used");
@@ -388,7 +388,7 @@ final class TokenCommandTest extends OwnState {
                             "/vms/100",
                             "--secret-from",
                             file("one")))
-                    .contains("it is let in with the given secret", "VM.PowerMgmt on /vms/100");
+                    .contains("the token authenticates with the given secret", "VM.PowerMgmt on /vms/100");
             assertThat(says(cluster, 0, "diagnose", ID, "--secret-from", file("one")))
                     .contains("the access log has no 403 of it");
             used(cluster.node(1), ID, "198.51.100.7", Instant.now(), "GET /api2/json/cluster/status", 403);

@@ -30,7 +30,7 @@ class LocalConnectorTest {
     @Test
     void aDeadlineEndsItWithItsChildren() throws Exception {
         Execution execution = run("echo begun; sleep 300 & echo $! >&2; wait", "", 1000, 1);
-        assertThat(execution.ended()).isEqualTo("it did not finish within 1 s");
+        assertThat(execution.ended()).isEqualTo("the command timed out after 1 s");
         assertThat(execution.stdout()).asString().isEqualTo("begun\n");
         assertThat(execution.exit()).isEmpty();
         Await.processEnded(new String(execution.stderr(), StandardCharsets.UTF_8));
@@ -41,7 +41,7 @@ class LocalConnectorTest {
         Execution execution = run("yes", "", 100_000, 10);
         assertThat(execution.truncated()).isTrue();
         assertThat(execution.stdout()).hasSize(100_000);
-        assertThat(execution.ended()).isEqualTo("it printed more than 100000 bytes");
+        assertThat(execution.ended()).isEqualTo("the command's output exceeded 100000 bytes");
     }
 
     private static Execution run(String line, String input, long limit, int seconds) throws Exception {

@@ -169,7 +169,7 @@ class OpenSshTest {
                 .contains("is wrong");
         assertThat(asked).hasValue(3);
         assertThat(failure(ssh.options(), ssh.withKey("key")))
-                .contains("needs its passphrase, and prompts are switched off");
+                .contains("needs its passphrase, and prompts are disabled");
     }
 
     @Test
@@ -603,7 +603,7 @@ class OpenSshTest {
         assertThat(whoami(with("-b", "127.0.0.3"))).isEqualTo(ssh.user);
         assertThat(ssh.log()).contains("Connection from 127.0.0.3 port");
         assertThat(whoami(with("-B", "lo", "-4"))).isEqualTo(ssh.user);
-        assertThat(failure(with("-b", "::1"))).contains("BindAddress ::1: it has no address of this family");
+        assertThat(failure(with("-b", "::1"))).contains("BindAddress ::1: no local address in this address family");
         assertThat(failure(with("-b", "192.0.2.1"))).contains("BindAddress 192.0.2.1: ");
         assertThat(failure(with("-6"))).contains("127.0.0.1 has no IPv6 address, and AddressFamily allows no other");
     }
@@ -628,7 +628,7 @@ class OpenSshTest {
                 .isEqualTo(ssh.user);
         assertThat(ssh.notices)
                 .containsExactly(
-                        "ssh arguments: -o: StrictHostKeyChecking no is not honoured: host keys are always checked");
+                        "ssh arguments: -o: ignoring 'StrictHostKeyChecking no': host keys are always verified");
     }
 
     @Test
@@ -663,7 +663,7 @@ class OpenSshTest {
                     "head -c 100000000 /dev/zero", new byte[0], new byte[0], 1_000_000, Duration.ofSeconds(20)));
             assertThat(execution.truncated()).isTrue();
             assertThat(execution.stdout()).hasSize(1_000_000);
-            assertThat(execution.ended()).isEqualTo("it printed more than 1000000 bytes");
+            assertThat(execution.ended()).isEqualTo("the command's output exceeded 1000000 bytes");
             assertThat(execution.exit()).isEmpty();
             Execution whole = connection.execute(new Command(
                     "head -c 100000000 /dev/zero", new byte[0], new byte[0], 200_000_000, Duration.ofSeconds(20)));
@@ -678,7 +678,7 @@ class OpenSshTest {
                 Connection connection = connector.open(ssh.target(), phase -> {})) {
             Execution execution = connection.execute(
                     new Command("sleep 30", new byte[20_000_000], new byte[0], 1000, Duration.ofSeconds(2)));
-            assertThat(execution.ended()).isEqualTo("it did not finish within 2 s");
+            assertThat(execution.ended()).isEqualTo("the command timed out after 2 s");
             assertThat(connection.execute(OpenSsh.command("echo still here")).stdout())
                     .asString()
                     .isEqualTo("still here\n");
@@ -719,7 +719,7 @@ class OpenSshTest {
         try (SshConnector connector = SshConnector.of(ssh.options());
                 Connection connection = connector.open(ssh.target(), phase -> {})) {
             Execution execution = connection.execute(OpenSsh.command("kill -STOP $PPID; sleep 20"));
-            assertThat(execution.ended()).contains("was lost: it stopped answering keepalives");
+            assertThat(execution.ended()).contains("was lost: the server stopped responding to keepalives");
         }
     }
 

@@ -45,7 +45,7 @@ class SshArgumentsTest {
                 .singleElement()
                 .satisfies(line ->
                         assertThat(line.value()).isEqualTo(home.resolve("key").toString()));
-        assertThat(read.notes()).containsExactly("ssh arguments: -i: there is no file " + home.resolve("missing"));
+        assertThat(read.notes()).containsExactly("ssh arguments: -i: file not found: " + home.resolve("missing"));
     }
 
     @Test
@@ -80,14 +80,14 @@ class SshArgumentsTest {
     @CsvSource({
         "-p, ssh arguments: -p needs a value",
         "-o, ssh arguments: -o needs a value",
-        "-j, ssh arguments: -j is no option of ssh",
-        "--jump, ssh arguments: --jump is no option of ssh",
+        "-j, ssh arguments: -j is not a valid ssh option",
+        "--jump, ssh arguments: --jump is not a valid ssh option",
         "-oPort, ssh arguments: -o: port needs a value",
-        "-oProt=22, ssh arguments: -o prot is no setting of ssh",
-        "-oMatch=all, ssh arguments: -o: match stands in configuration files only",
-        "-V, 'ssh arguments: -V makes ssh say something and end, not log in: leave it out'",
-        "-Qcipher, 'ssh arguments: -Q makes ssh do something else than log in: leave it out'",
-        "-oUser=\"x, ssh arguments: -o: a quotation mark is not closed",
+        "-oProt=22, ssh arguments: -o prot is not a valid SSH configuration option",
+        "-oMatch=all, ssh arguments: -o: match is only allowed in configuration files",
+        "-V, 'ssh arguments: -V makes ssh print information and exit without logging in: remove the option'",
+        "-Qcipher, 'ssh arguments: -Q makes ssh exit without logging in: remove the option'",
+        "-oUser=\"x, ssh arguments: -o: missing closing quotation mark",
     })
     void whatSshRefusesIsRefused(String word, String message) {
         assertThatThrownBy(() -> parse(word))

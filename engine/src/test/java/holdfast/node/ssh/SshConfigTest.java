@@ -204,7 +204,7 @@ class SshConfigTest {
         for (Map.Entry<String, String> mistake : Map.of(
                         "pve9", "ssh would take 'pve9' for the host",
                         "-Wa:22", "-W makes ssh forward, not log in",
-                        "-F/nowhere/config", "-F: there is no file /nowhere/config",
+                        "-F/nowhere/config", "-F: file not found: /nowhere/config",
                         "-p0", "ssh arguments: -p: port is a number from 1 to 65535, not 0")
                 .entrySet()) {
             assertThatThrownBy(() -> configs.resolve(target("a", mistake.getKey())))
@@ -232,7 +232,7 @@ class SshConfigTest {
                     SshOptions.of(new SshEnvironment(home, "me", name -> Optional.empty()), notices::add))) {
                 assertThatThrownBy(() -> connector.open(target, phase -> {}))
                         .hasMessage(
-                                "ssh arguments: they cannot be used; something secret went into them, so they are not shown");
+                                "ssh arguments: invalid options; something secret went into them, so they are not shown");
             }
         }
         Target missing = new Target(
@@ -249,7 +249,7 @@ class SshConfigTest {
         configs().resolve(missing);
         assertThat(notices)
                 .containsExactly(
-                        "ssh arguments: not all of them are used; something secret went into them, so they are not shown");
+                        "ssh arguments: some options are ignored; something secret went into them, so they are not shown");
     }
 
     @Test
@@ -360,8 +360,8 @@ class SshConfigTest {
                 Map.entry("Match localnetwork example.com", "a list such as 192.0.2.0/24, not example.com"),
                 Map.entry("IdentityFile ~other/key", "another user's home directory"),
                 Map.entry("HostName %q", "knows %h and %% only, not %q"),
-                Map.entry("IdentityFile ${NO_SUCH}", "names the environment variable NO_SUCH, which is not set"),
-                Map.entry("ProxyJump x:y:z", "'x:y:z' is not [user@]host[:port]"),
+                Map.entry("IdentityFile ${NO_SUCH}", "refers to the environment variable NO_SUCH, which is not set"),
+                Map.entry("ProxyJump x:y:z", "'x:y:z' is not in the form [user@]host[:port]"),
                 Map.entry("User", "user needs a value"))) {
             assertThatThrownBy(() -> resolve("h", "# first line\n" + mistake.getKey()))
                     .isInstanceOf(SshConfigException.class)
