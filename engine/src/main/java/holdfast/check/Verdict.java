@@ -4,16 +4,12 @@ import com.google.errorprone.annotations.FormatMethod;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.text.Clean;
-import holdfast.text.VolatileText;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * The result of a check for one node or cluster, with the message for the operator. A text may contain markup from
- * {@link VolatileText#of}; the accessors return it in display form.
- */
+/** The result of a check for one node or cluster, with the message for the operator. */
 public sealed interface Verdict {
 
     /** Starts the message of a check that is skipped because it has too little history. */
@@ -23,11 +19,6 @@ public sealed interface Verdict {
 
     /** The node complies with the policy. */
     record Pass(String because) implements Verdict {
-        @Override
-        public String because() {
-            return VolatileText.shown(because);
-        }
-
         /** Returns a copy with text appended to the message. */
         public Pass and(String more) {
             return new Pass(because + more);
@@ -60,26 +51,6 @@ public sealed interface Verdict {
             evidence = List.copyOf(evidence);
             advice = List.copyOf(advice);
             identity = identity.stream().distinct().sorted().toList();
-        }
-
-        @Override
-        public String because() {
-            return VolatileText.shown(because);
-        }
-
-        @Override
-        public String expected() {
-            return VolatileText.shown(expected);
-        }
-
-        @Override
-        public String actual() {
-            return VolatileText.shown(actual);
-        }
-
-        @Override
-        public List<String> evidence() {
-            return evidence.stream().map(VolatileText::shown).toList();
         }
 
         public Fail expected(String wanted) {
@@ -141,12 +112,7 @@ public sealed interface Verdict {
     }
 
     /** The check does not apply, such as a quorum check on a standalone node. */
-    record NotApplicable(String because) implements Verdict {
-        @Override
-        public String because() {
-            return VolatileText.shown(because);
-        }
-    }
+    record NotApplicable(String because) implements Verdict {}
 
     /**
      * The result could not be determined. It counts as neither a pass nor a failure.
@@ -160,11 +126,6 @@ public sealed interface Verdict {
 
         public Unknown(String because) {
             this(because, List.of());
-        }
-
-        @Override
-        public String because() {
-            return VolatileText.shown(because);
         }
 
         public Unknown evidence(List<String> lines) {

@@ -1,6 +1,5 @@
 package holdfast.probe;
 
-import holdfast.text.VolatileText;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
@@ -22,8 +21,8 @@ public record Output(int exit, String stdout, String stderr, boolean truncated) 
     public static Output of(int exit, byte[] stdout, byte[] stderr, boolean truncated) {
         return new Output(
                 exit,
-                VolatileText.plain(new String(stdout, StandardCharsets.UTF_8)),
-                VolatileText.plain(new String(stderr, StandardCharsets.UTF_8)),
+                new String(stdout, StandardCharsets.UTF_8),
+                new String(stderr, StandardCharsets.UTF_8),
                 truncated);
     }
 
