@@ -13,9 +13,9 @@ open(my $in, "-|", "journalctl", "-q", "--no-pager", "-r", "-o", "short-unix", "
 my ($lines, $since, @words) = (0, 0);
 while (<$in>) {
     $lines++;
-    my ($time, $program, $pid, $said) = /^(\d+)\.\d+ \S+ ([a-z-]+)\[(\d+)\]: (.*)/ or next;
+    my ($time, $program, $pid, $printed) = /^(\d+)\.\d+ \S+ ([a-z-]+)\[(\d+)\]: (.*)/ or next;
     $since = $time;
-    push @words, [$time, $program, $pid, $said] if $said =~ /^(?:Accepted|Failed|Invalid|Connection|Disconnect|authentication failure|<root\@pam> successful auth)/;
+    push @words, [$time, $program, $pid, $printed] if $printed =~ /^(?:Accepted|Failed|Invalid|Connection|Disconnect|authentication failure|<root\@pam> successful auth)/;
 }
 close($in) or give_up("journalctl ended with status " . ($? >> 8));
 my %failed = map { $_->[2] => 1 } grep { $_->[3] =~ /^Failed (?:password|keyboard)/ } @words;
@@ -42,30 +42,30 @@ sub ticket_holders {
     } 0 .. 2;
 }
 for (reverse @words) {
-    my ($time, $program, $pid, $said) = @$_;
+    my ($time, $program, $pid, $printed) = @$_;
     my ($kind, $user, $address, $worked);
     if ($program =~ /^sshd/) {
         $kind = "ssh";
         # The client chooses the user name, so only the last address in a line is genuine.
-        if ($said =~ /^Accepted (?:password|keyboard-interactive\/pam) for (.*) from (\S+) port \d+(?: ssh2)?$/) { ($user, $address, $worked) = ($1, $2, 1) }
-        elsif ($said =~ /^Failed (?:password|keyboard-interactive\/pam) for (?:invalid user )?(.*) from (\S+) port \d+(?: ssh2)?$/) { ($user, $address) = ($1, $2) }
+        if ($printed =~ /^Accepted (?:password|keyboard-interactive\/pam) for (.*) from (\S+) port \d+(?: ssh2)?$/) { ($user, $address, $worked) = ($1, $2, 1) }
+        elsif ($printed =~ /^Failed (?:password|keyboard-interactive\/pam) for (?:invalid user )?(.*) from (\S+) port \d+(?: ssh2)?$/) { ($user, $address) = ($1, $2) }
         # If password logins are disabled, an attempt appears as a connection that closes early.
-        elsif ($said =~ /^(?:Invalid user (.*) from|(?:Connection closed by|Connection reset by|Disconnected from|Disconnecting) (?:invalid|authenticating) user (.*)) (\S+) port \d+(?:: Too many authentication failures)?(?: \[preauth\])?$/) {
+        elsif ($printed =~ /^(?:Invalid user (.*) from|(?:Connection closed by|Connection reset by|Disconnected from|Disconnecting) (?:invalid|authenticating) user (.*)) (\S+) port \d+(?:: Too many authentication failures)?(?: \[preauth\])?$/) {
             ($user, $address) = ($1 // $2, $3);
             next if $failed{$pid} || $tried{$pid}++;
-        } else { $unrecognized{"$program: $1"}++ if $said =~ /^((?:Accepted|Failed) (?:password|keyboard-interactive))/; next }
-    } elsif ($said =~ /^authentication failure; rhost=(?:::ffff:)?(\S+) user=(.*) msg=/) { ($kind, $address, $user) = ("api", $1, $2) }
-    elsif ($said =~ /^<root\@pam> successful auth for user '(.*)'$/) { ($kind, $address, $user, $worked) = ("api", "-", $1, 1) }
+        } else { $unrecognized{"$program: $1"}++ if $printed =~ /^((?:Accepted|Failed) (?:password|keyboard-interactive))/; next }
+    } elsif ($printed =~ /^authentication failure; rhost=(?:::ffff:)?(\S+) user=(.*) msg=/) { ($kind, $address, $user) = ("api", $1, $2) }
+    elsif ($printed =~ /^<root\@pam> successful auth for user '(.*)'$/) { ($kind, $address, $user, $worked) = ("api", "-", $1, 1) }
     # A browser with an expired ticket is not guessing. Every other rejection by pveproxy concerns a token or its user.
-    elsif ($said =~ /^authentication failure: /) {
-        next if $said =~ s/'[^']*'//gr =~ /ticket|csrf/i;
+    elsif ($printed =~ /^authentication failure: /) {
+        next if $printed =~ s/'[^']*'//gr =~ /ticket|csrf/i;
         ($kind, $address, $user) = ("token", "-", "-");
     }
-    else { $unrecognized{"$program: authentication failure"}++ if $said =~ /^authentication failure/; next }
+    else { $unrecognized{"$program: authentication failure"}++ if $printed =~ /^authentication failure/; next }
     next if $address eq $test_address || $address !~ /^(?:-|[0-9a-fA-F.:]+(?:%\w+)?)$/;
     if ($kind eq "api" && !$known{"root\@pam"}) {
         # Reading the file may hang. User names are then omitted.
-        local $patience = 4;
+        local $time_limit = 4;
         my ($users) = output(sub { print slurp("/etc/pve/user.cfg") // "" });
         $known{$_} = 1 for "root\@pam", $users =~ /^user:([^:]+):/mg;
     }

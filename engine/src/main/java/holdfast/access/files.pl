@@ -1,6 +1,6 @@
 # Prints the access configuration in /etc/pve, without secrets. Arguments: the non-secret realm options, and the realm
 # types (both space-separated). Requires sections.pl and etc-pve.pl.
-my ($told, $types) = map { { map { $_ => 1 } split ' ' } } @ARGV;
+my ($reported_options, $types) = map { { map { $_ => 1 } split ' ' } } @ARGV;
 
 # Proxmox VE reads each byte of its files as one character, and the output preserves that: see Spelling.
 sub spelled { my ($text) = @_; utf8::encode($text); return $text }
@@ -27,23 +27,23 @@ sub users {
 # Anything that Proxmox VE does not parse as an option or header may be a misplaced secret, so it stays on the node. So
 # do sections of unknown types.
 sub realms {
-    my ($inside, $known, $said) = (0, 0, "");
+    my ($inside, $known, $printed) = (0, 0, "");
     for (split /\n/, $_[0]) {
         next if /^[ \t\r]*#/;
-        if ($_ eq "" || $_ eq "0") { $said .= "\n"; $inside = 0; next }
+        if ($_ eq "" || $_ eq "0") { $printed .= "\n"; $inside = 0; next }
         if (!$inside) {
             my ($type, $name) = /^(.*):[ \t]*(.*?)[ \t\r]*$/ or next;
             next if $type eq "" || $name eq "" || "$type$name" =~ /[ \t]/;
             ($inside, $known) = (1, $types->{lc $type});
-            $said .= $known ? lc($type) . ": $name\n" : "a realm of an unknown type\n";
+            $printed .= $known ? lc($type) . ": $name\n" : "a realm of an unknown type\n";
             next;
         }
         next if !$known || !/^[ \t]/;
         my ($option) = split ' ' or next;
-        if ($option eq "tfa") { $said .= "\ttfa $1\n" if /[ \t,](type=[a-z0-9]+)/ }
-        elsif ($told->{$option}) { $said .= "$_\n" }
+        if ($option eq "tfa") { $printed .= "\ttfa $1\n" if /[ \t,](type=[a-z0-9]+)/ }
+        elsif ($reported_options->{$option}) { $printed .= "$_\n" }
     }
-    return $said;
+    return $printed;
 }
 
 # JSON::PP ships with Perl but is slow to load. Only the fields named here are printed. Before Proxmox VE 7, the file
@@ -89,22 +89,22 @@ sub factors {
 sub ids { my ($id, $text) = @_; return spelled(join "", map { /$id/a ? "$1\n" : () } split /\n/, $text) }
 
 # The pam users that have no account on this node. An unresponsive directory service times out.
-sub strangers {
+sub missing_users {
     my %names = map { /^\s*user\s*:\s*([a-z_][a-z0-9_.-]*)\@pam\s*:/a ? ($1 => 1) : () } split /\n/, $_[0];
     delete $names{root};
     delete $names{$_} for (slurp("/etc/passwd") // "") =~ /^([^:\n]*):/mg;
-    local $patience = 3;
-    my $until = time + $patience;
+    local $time_limit = 3;
+    my $until = time + $time_limit;
     my ($known) = %names ? output("getent", "passwd", "--", sort keys %names) : "";
     delete $names{$_} for $known =~ /^([^:\n]*):/mg;
     # A directory may spell a name differently, so check the exit status: 2 means that the user does not exist.
-    my $strangers = "";
+    my $missing_users = "";
     for (sort keys %names) {
         my $status = (output("getent", "passwd", "--", $_))[1];
         die "the lookup of system users timed out\n" if $status == 124 || time > $until;
-        $strangers .= "$_\n" if $status == 2;
+        $missing_users .= "$_\n" if $status == 2;
     }
-    return $strangers;
+    return $missing_users;
 }
 
 # Equivalent to dpkg-query(1), which would parse and sort the entire file.
@@ -124,14 +124,14 @@ sub backups {
 }
 
 sub resources {
-    my $said = "";
+    my $printed = "";
     for my $kind (qw(mapping/dir mapping/pci mapping/usb sdn/controllers sdn/dns sdn/ipams sdn/zones)) {
         my $file = "/etc/pve/$kind.cfg";
         next unless -e $file;
         my $text = slurp($file) // return ("$file: $!", 1);
-        $said .= join "", map { /^(?:[a-z]*:\s*)?([A-Za-z0-9][A-Za-z0-9._-]*)\s*$/a ? "/$kind/$1\n" : () } split /\n/, $text;
+        $printed .= join "", map { /^(?:[a-z]*:\s*)?([A-Za-z0-9][A-Za-z0-9._-]*)\s*$/a ? "/$kind/$1\n" : () } split /\n/, $text;
     }
-    return $said;
+    return $printed;
 }
 sub digests {
     my @files = qw(user.cfg domains.cfg datacenter.cfg);
@@ -148,7 +148,7 @@ contents("realms", "/etc/pve/domains.cfg", \&realms);
 contents("factors", "/etc/pve/priv/tfa.cfg", \&factors);
 contents("secrets", "/etc/pve/priv/token.cfg", sub { ids(qr/^([^\s:\/]+\@[A-Za-z][A-Za-z0-9._-]+![A-Za-z][A-Za-z0-9._-]+) \S*$/a, @_) });
 contents("passwords", "/etc/pve/priv/shadow.cfg", sub { ids(qr/^([^\s:\/]+):\$/a, @_) });
-contents("strangers", "/etc/pve/user.cfg", \&strangers);
+contents("strangers", "/etc/pve/user.cfg", \&missing_users);
 contents("guests", "/etc/pve/.vmlist");
 contents("storages", "/etc/pve/storage.cfg", sub { join "", map { /^[a-z0-9][a-z0-9_-]*:\s*([A-Za-z][A-Za-z0-9._-]*)\s*$/a ? "$1\n" : () } split /\n/, $_[0] });
 contents("backups", "/etc/pve/storage.cfg", \&backups);

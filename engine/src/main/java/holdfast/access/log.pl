@@ -10,11 +10,11 @@ give_up("$folder/access.log does not exist", 44) unless -e "$folder/access.log";
 opendir(my $all, $folder) or give_up("$folder: $!");
 my @rotated = sort { (stat "$folder/$b")[9] <=> (stat "$folder/$a")[9] || $a cmp $b } grep { /^access\.log[.-]/ } readdir $all;
 my ($keep) = (slurp("/etc/logrotate.d/pve") // "") =~ /^\s*rotate\s+(\d+)/m;
-my $whole = defined $keep && @rotated < $keep;
+my $is_complete = defined $keep && @rotated < $keep;
 my ($read, %uses, %days, %count, $partly, $cut, $bad, $unparsed) = 0;
 my %login = map { /^([0-9a-fA-F:.]+)=(\d+)$/ ? ($1 => $2) : () } @waiting;
 my %browser;
-my $nobody = ["-", 0, 0, 1, {}];
+my $anonymous = ["-", 0, 0, 1, {}];
 
 # Requests from the node's own addresses count as local.
 my %own = map { $_ => 1 } own_addresses();
@@ -36,7 +36,7 @@ sub counted {
     if ($count{$known}++ >= ($known ? $rows : 1000)) {
         $cut ||= $known;
         # A login line has no user name, but must still be examined.
-        return $known ? undef : $nobody;
+        return $known ? undef : $anonymous;
     }
     my $watched = !$known ? 1 : $who =~ /\@.*!/ ? 0 : 2;
     # Proxmox VE reads names in user.cfg as one character per byte.
@@ -110,10 +110,10 @@ else {
     %login = ();
     for my $file (@all) {
         my $size = size($file);
-        if (@plain + @packed > 1 && $read + $size > $bytes) { $whole = 0; last }
+        if (@plain + @packed > 1 && $read + $size > $bytes) { $is_complete = 0; last }
         $read += $size;
         push @{$file =~ /\.gz$/ ? \@packed : \@plain}, $file;
-        if ($file !~ /\.gz$/ && $size > 4 * $bytes) { ($partly, $whole) = (1, 0); last }
+        if ($file !~ /\.gz$/ && $size > 4 * $bytes) { ($partly, $is_complete) = (1, 0); last }
     }
 }
 for my $file (@newer ? reverse @newer : (@plain, @packed ? [@packed] : ())) {
@@ -149,7 +149,7 @@ for my $use (values %uses) {
     $times += $_ for values %{$use->[4]};
     print join("\t", "login", $use->[0], $times, join(",", @at[0 .. ($#at < 99 ? $#at : 99)])), "\n";
 }
-print "whole\n" if $whole;
+print "whole\n" if $is_complete;
 print "partly\n" if $partly;
 print "cut\n" if $cut;
 print "bad\n" if $bad;

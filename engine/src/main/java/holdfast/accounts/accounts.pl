@@ -2,20 +2,20 @@
 # Requires sections.pl and pam.pl. No password hash leaves the node.
 
 # A lookup can hang indefinitely if the directory service is down.
-$patience = 4;
-my ($rows, $whole) = rows_of("passwd");
+$time_limit = 4;
+my ($rows, $is_complete) = rows_of("passwd");
 give_up("the account database is empty") if $rows eq "";
 my %rows = map { /^([^:\t]+):/ ? ($1 => $_) : () } reverse split /\n/, $rows;
-my (%asked, %silent);
+my (%queried, %unresolved);
 for my $user (@ARGV) {
-    $asked{$user} = 1;
+    $queried{$user} = 1;
     next if $rows{$user};
     my ($row, $status) = output("getent", "passwd", "--", $user);
     if ($status == 0) { $rows{$user} = $row =~ s/\n.*//sr }
     # Exit status 2 means that the user does not exist.
-    elsif ($status != 2) { $silent{$user} = 1 }
+    elsif ($status != 2) { $unresolved{$user} = 1 }
 }
-section("silent", join " ", sort keys %silent);
+section("silent", join " ", sort keys %unresolved);
 
 # Writing to disks or starting containers is equivalent to root access.
 my %powers;
@@ -45,12 +45,12 @@ for my $user (sort keys %rows) {
     my $over = ($expires // "") =~ /^\d+$/ && $expires <= $today ? 1 : 0;
     my $old = ($changed // "") eq "0" || (($changed // "") =~ /^\d+$/ && ($lasts // "") =~ /^\d+$/ && $today - $changed > $lasts) ? 1 : 0;
     # Warnings precede the groups.
-    my $member = $asked{$user} ? (split /\n/, (output("id", "-Gn", "--", $user))[0])[-1] // "" : "";
+    my $member = $queried{$user} ? (split /\n/, (output("id", "-Gn", "--", $user))[0])[-1] // "" : "";
     my $system = !$opens || $uid < ($range{MIN} // 1000) || $uid > ($range{MAX} // 60000) ? 1 : 0;
     push @lines, join "\t", $user, $uid, $opens ? $shell : "", $kind, $over, $old, $system, "@same", join(" ", sort keys %{$powers{$user} // {}}), $member, ($expires // "") eq "" ? -1 : $expires;
     last if @lines > 500;
 }
-section("accounts", join("\n", @lines), $whole && @lines <= 500 ? 0 : 1);
+section("accounts", join("\n", @lines), $is_complete && @lines <= 500 ? 0 : 1);
 if (@ARGV) {
     my %listed;
     section("pam", join "\n", grep { !$listed{$_}++ } map { pam_modules($_, $_, "", 0) } "sshd", installed("sudo") ? "sudo" : ());

@@ -7,13 +7,13 @@ read_sudoers("/etc/sudoers");
 inputs(sort(keys %sudoers), installed_sudo(), "/var/lib/dpkg/status", map { "/etc/$_" } qw(passwd group nsswitch.conf hostname hosts sudo.conf));
 
 # A directory service that is down does not respond.
-$patience = 4;
+$time_limit = 4;
 my $deadline = time + 45;
 my %accounts = map { /^([^:\s]+):/ ? ($1 => [split /:/]) : () } reverse split /\n/, (rows_of("passwd"))[0];
 my %groups = map { /^([^:\s]+):/ ? ($1 => [split /:/]) : () } split /\n/, (rows_of("group"))[0];
 my @harmless = map { [split / /, $_, 2] } grep { /^[^#]/ } split /\n/, $harmless;
 my %accepted = map { unescaped($_) => 1 } split /\n/, $accepted;
-my ($packaged, @answered, @rules, @failed);
+my ($packaged, @listed_users, @rules, @failed);
 my %seen;
 # Accounts with a shell come first, in case time runs out.
 my @users = sort { ($accounts{$a}[6] // "") =~ /nologin|false/ <=> ($accounts{$b}[6] // "") =~ /nologin|false/ || $a cmp $b } keys %accounts;
@@ -29,9 +29,9 @@ for my $user (grep { !$seen{$_}++ && (!$accounts{$_} || $accounts{$_}[2] ne "0")
         push @failed, $user;
         next;
     }
-    push @answered, $user;
+    push @listed_users, $user;
 }
-section("answered", "@answered");
+section("answered", "@listed_users");
 section("failed", "@failed");
 section("rules", join "\n", @rules);
 section("finished");

@@ -107,7 +107,7 @@ final class Applier {
             try (RootSession session = sessions.open(attempt.target)) {
                 // The run may be from an earlier version, whose script does not restart stopped services.
                 session.run(
-                        new NodeScript(left).renewRollback().call("put_back").text(),
+                        new NodeScript(left).renewRollback().call("roll_back").text(),
                         Duration.ofMinutes(6),
                         OUTPUT_LIMIT);
                 RootSession.Answer status =

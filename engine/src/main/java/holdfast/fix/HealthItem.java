@@ -82,7 +82,7 @@ record HealthItem(String what, List<String> call) {
                     bothWays
                             ? of(
                                     "root login between %s and %s".formatted(self, peer.name()),
-                                    "test_ssh_both_ways",
+                                    "test_ssh_both_directions",
                                     peer.name(),
                                     peer.address(),
                                     self,

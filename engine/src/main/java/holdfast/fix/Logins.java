@@ -18,7 +18,7 @@ final class Logins {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Duration RELOADING = Duration.ofSeconds(3);
     private static final Pattern SILENCE =
-            Pattern.compile("refused|timed out|no answer|no route to host", Pattern.CASE_INSENSITIVE);
+            Pattern.compile("refused|timed out|no route to host", Pattern.CASE_INSENSITIVE);
 
     /** Waits between two attempts. */
     interface Sleeper {

@@ -36,7 +36,7 @@ public final class Undoer {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(5);
     private static final int OUTPUT_LIMIT = 256 * 1024;
-    private static final String PUT_BACK = ScriptFile.beside(Undoer.class, "put-back.sh");
+    private static final String PUT_BACK = ScriptFile.beside(Undoer.class, "restore-file.sh");
 
     private final Sessions sessions;
 

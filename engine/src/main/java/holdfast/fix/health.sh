@@ -50,7 +50,7 @@ test_writable() { timeout -k 2 10 sh -c 'mkdir -p "$1" && rmdir "$1"' sh "/etc/p
 
 test_ssh() { peer_ssh "$1" "$2" true; } # NAME ADDRESS
 
-test_ssh_both_ways() { # NAME ADDRESS OWN-NAME OWN-ADDRESS
+test_ssh_both_directions() { # NAME ADDRESS OWN-NAME OWN-ADDRESS
     # shellcheck disable=SC2154 # the text of peer-ssh.sh is given
     peer_ssh "$1" "$2" "$peer_ssh_text
 peer_ssh $3 $4 true"

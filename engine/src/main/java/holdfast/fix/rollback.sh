@@ -21,7 +21,7 @@ R=${S##*/}
 mode=${1:-now}
 umask 077
 
-tell() { if command -v logger >/dev/null; then logger -t holdfast -- "run $R: $1"; fi; }
+log_step() { if command -v logger >/dev/null; then logger -t holdfast -- "run $R: $1"; fi; }
 
 # Content that damages a node is never restored. The controller fills in the text that identifies it, one marker per line.
 withdrawn_markers=
@@ -126,7 +126,7 @@ look_after() { # FILE...
             n=$((n + 1))
         done
         if systemctl is-active --quiet "$unit"; then continue; fi
-        tell "$unit is no longer running; starting it"
+        log_step "$unit is no longer running; starting it"
         timeout 20 systemctl reset-failed "$unit" >/dev/null 2>&1
         if timeout 90 systemctl start "$unit" </dev/null 9>&- && systemctl is-active --quiet "$unit"; then
             echo "@note $unit had stopped and was restarted"
@@ -189,7 +189,7 @@ if ! ln "$S/.undone" "$S/outcome" 2>/dev/null; then
     fi
     rm -f "$S/restored"
 fi
-tell "rolling back ($mode)"
+log_step "rolling back ($mode)"
 hold=given-back
 if [ -e "$S/../lock" ] && grep -qx "run=$R" "$S/../lock"; then hold=held; fi
 # Free the reserved space in case the disk is now full.
@@ -222,12 +222,12 @@ until restore_all >"$S/restore.log" 2>&1; do
     # Rules that cannot be restored immediately must not block access in the meantime.
     if [ -s "$S/rescue" ] && [ ! -e "$S/rescued" ]; then
         true >"$S/rescued"
-        tell 'files cannot be restored yet; enabling emergency access'
+        log_step 'files cannot be restored yet; enabling emergency access'
         timeout 60 /bin/sh "$S/rescue" </dev/null 9>&-
     fi
     # Reload the files that are already restored, however long the rest takes.
     if [ "$n" = 0 ] && [ -s "$S/reload" ] && grep -q '^@restored' "$S/restore.log"; then
-        timeout 120 /bin/sh "$S/reload" </dev/null 9>&- || tell 'services could not be reloaded yet'
+        timeout 120 /bin/sh "$S/reload" </dev/null 9>&- || log_step 'services could not be reloaded yet'
     fi
     n=$((n + 1))
     if [ "$n" -ge "$tries" ]; then break; fi
@@ -280,14 +280,14 @@ if [ "$bad" = 0 ]; then
     forget_unit
     if [ "$hold" = held ]; then rm -f "$S/../lock"; fi
     if grep -q '^@left-alone' "$S/restore.log"; then
-        tell 'rolled back, except for files that were modified after the run'
+        log_step 'rolled back, except for files that were modified after the run'
         echo '@outcome incomplete'
         exit 1
     fi
-    tell 'rollback complete'
+    log_step 'rollback complete'
     echo '@outcome undone'
 else
-    tell "rollback INCOMPLETE; see $S/restore.log"
+    log_step "rollback INCOMPLETE; see $S/restore.log"
     echo "@outcome incomplete"
     exit 1
 fi

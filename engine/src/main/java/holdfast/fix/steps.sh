@@ -6,7 +6,7 @@ fail() {
     printf '@failed %s %s\n' "$1" "$2"
     exit 1
 }
-tell() { if command -v logger >/dev/null; then logger -t holdfast -- "run $R: $1"; fi; }
+log_step() { if command -v logger >/dev/null; then logger -t holdfast -- "run $R: $1"; fi; }
 under_systemd() { [ -d /run/systemd/system ] && command -v systemd-run >/dev/null; }
 
 # The SHA-256 of a file, or "absent".
@@ -93,10 +93,10 @@ take_lock() {
     mkdir -p "$BASE" && chmod 0700 "$BASE" || fail io "$BASE cannot be created"
     [ -O "$BASE" ] || fail io "$BASE is not owned by root"
     umask 077
-    said=$(mkdir "$S" 2>&1) || {
+    printed=$(mkdir "$S" 2>&1) || {
         # Run IDs are unique, so this run must have reached the machine under another name.
         if [ -e "$S" ]; then fail busy "run $R already reached this machine under another inventory name ($S exists): exclude one of the names with --limit"; fi
-        fail io "$S cannot be created: $said"
+        fail io "$S cannot be created: $printed"
     }
     { base64 -d && printf 'since=%s\nboot=%s\n' "$(date +%s)" "$(boot)"; } >"$S/holder" && [ -s "$S/holder" ] || { rm -rf "$S"; fail space "$S cannot be written: is the disk full?"; }
     # Checking a stale lock and taking it over must be atomic: another run may be doing the same.
@@ -341,7 +341,7 @@ put() {
     [ "$now" = "$3" ] || fail io "$path does not match the written content"
     pve_unlock
     let_go
-    tell "wrote $path"
+    log_step "wrote $path"
     printf '@wrote %s\n' "$path"
 }
 
@@ -363,7 +363,7 @@ perform() {
     decided
     mkdir -p "$S/commands/$1" && cat >"$S/commands/$1/command" && true >"$S/commands/$1/began" && sync "$S/commands/$1" || fail space "$S cannot be written: is the disk full?"
     for n in $4; do true >"$S/files/$n/began"; done
-    tell "$3"
+    log_step "$3"
     timeout -k 5 "$2" /bin/sh "$S/commands/$1/command" >"$S/commands/$1/output" 2>&1 </dev/null 9>&-
     status=$?
     # Record the resulting digests, so that an undo does not overwrite later changes.
@@ -394,7 +394,7 @@ activate() {
     decided
     true >"$S/activated" && sync "$S/activated" || fail space "$S cannot be written: is the disk full?"
     [ -s "$S/reload" ] || { let_go; return 0; }
-    tell 'reloading'
+    log_step 'reloading'
     timeout -k 5 "$1" /bin/sh "$S/reload" 2>&1 </dev/null 9>&- || fail reload "the services could not be reloaded"
     let_go
     echo '@reloaded'
@@ -405,8 +405,8 @@ activate() {
 confirm() {
     decided
     # Every reloaded service must still be running.
-    said=$(/bin/sh "$S/rollback" --services) || fail service "a service stopped and failed to restart: $(printf '%s\n' "$said" | sed -n 's/^@failed-to-start //p' | tr '\n' ' ')"
-    if [ -n "$said" ]; then printf '%s\n' "$said"; fi
+    printed=$(/bin/sh "$S/rollback" --services) || fail service "a service stopped and failed to restart: $(printf '%s\n' "$printed" | sed -n 's/^@failed-to-start //p' | tr '\n' ' ')"
+    if [ -n "$printed" ]; then printf '%s\n' "$printed"; fi
     if ! ln "$S/.confirmed" "$S/outcome" 2>/dev/null; then decided; fi
     [ "$(cat "$S/outcome")" = confirmed ] || fail io "$S/outcome cannot be written"
     # Otherwise a power failure could lose the confirmation, and the next boot would roll back a change reported as applied.
@@ -414,7 +414,7 @@ confirm() {
     disarm
     rm -f "/etc/systemd/system/multi-user.target.wants/holdfast-rollback-$R.service" "/etc/systemd/system/holdfast-rollback-$R.service" "$S/reserve"
     unlock
-    tell 'confirmed'
+    log_step 'confirmed'
     echo '@outcome confirmed'
 }
 unlock() { if [ -e "$BASE/lock" ] && grep -qx "run=$R" "$BASE/lock"; then rm -f "$BASE/lock"; fi; }
@@ -427,8 +427,8 @@ abandon() {
     rm -rf "$S"
 }
 
-# put_back: runs the rollback script, as an operator would.
-put_back() { /bin/sh "$S/rollback"; }
+# roll_back: runs the rollback script, as an operator would.
+roll_back() { /bin/sh "$S/rollback"; }
 
 # Prints the run that was confirmed after this one. Earlier versions did not record it, so fall back to the lock times.
 later() {

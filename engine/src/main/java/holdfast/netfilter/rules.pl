@@ -6,13 +6,13 @@ my ($caller) = @ARGV;
 # assignment, only the number is printed.
 sub proxy_settings {
     my ($text) = @_;
-    my ($said, $number) = ("", 0);
+    my ($printed, $number) = ("", 0);
     for (split /\n/, $text) {
         $number++;
-        if (/^\s*(?:export\s+)?(?:ALLOW_FROM|DENY_FROM|POLICY)=/) { $said .= "$_\n" }
-        elsif (!/^\s*(?:(?:export\s+)?\w+=(?:"[^"]*"|'[^']*'|[^\s"';&|]*)\s*)?(?:#.*)?$/) { $said .= "line $number\n" }
+        if (/^\s*(?:export\s+)?(?:ALLOW_FROM|DENY_FROM|POLICY)=/) { $printed .= "$_\n" }
+        elsif (!/^\s*(?:(?:export\s+)?\w+=(?:"[^"]*"|'[^']*'|[^\s"';&|]*)\s*)?(?:#.*)?$/) { $printed .= "line $number\n" }
     }
-    return $said;
+    return $printed;
 }
 contents("proxies", "/etc/default/pveproxy", \&proxy_settings);
 # sshd is queried only if AllowUsers names addresses, and no Match block can replace it.
@@ -28,7 +28,7 @@ if ((grep { /^\s*AllowUsers[\s=].*\@/mi } @sshd) && !grep { /^\s*Match[\s=].*^\s
 }
 my ($sockets, $unlisted) = output("ss", "-H", "-ltunp");
 section("sockets", $sockets, $unlisted);
-told("addresses", "ip", "-o", "addr", "show");
+command_section("addresses", "ip", "-o", "addr", "show");
 contents("routes", "/proc/net/route");
 contents("routes6", "/proc/net/ipv6_route");
 # One process lists both families; only IPv6 routes have a preference.
@@ -50,7 +50,7 @@ sub links {
     opendir(my $all, "/sys/class/net") or return ("/sys/class/net: $!", 1);
     my @links = sort grep { !/^\./ } readdir $all;
     return "" unless grep { /^(?:tap|veth)\d+i\d+\z/ } @links;
-    my (%bridges, %ends, $said);
+    my (%bridges, %ends, $printed);
     # In a VRF, the node's services respond only if tcp_l3mdev_accept is set.
     my $vrfs = (slurp("/proc/sys/net/ipv4/tcp_l3mdev_accept") // "") !~ /^1/;
     my $above = sub { (readlink("/sys/class/net/$_[0]/master") // "") =~ m{([^/]+)\z} ? $1 : "-" };
@@ -61,23 +61,23 @@ sub links {
         if ($link =~ /^(?:tap|veth)(\d+)i(\d+)\z/) {
             my ($guest, $nic, $port) = ($1, $2, $link);
             if ($master eq "fwbr${guest}i$nic") { $port = "fwpr${guest}p$nic"; $master = $above->($port) }
-            $said .= "nic $link $port $master\n";
+            $printed .= "nic $link $port $master\n";
         } else {
-            $said .= "port $link $master\n" if $vrfs ? $master ne "-" : -d "/sys/class/net/$master/bridge";
+            $printed .= "port $link $master\n" if $vrfs ? $master ne "-" : -d "/sys/class/net/$master/bridge";
             my ($own, $other) = map { $number->("$link/$_") } "ifindex", "iflink";
             $ends{$own} = [$link, $other] if $own != $other;
         }
         $bridges{$master} = 1;
     }
-    for (sort keys %bridges) { $said .= "bridge $_ " . $number->("$_/bridge/vlan_filtering") . "\n" if -d "/sys/class/net/$_/bridge" }
+    for (sort keys %bridges) { $printed .= "bridge $_ " . $number->("$_/bridge/vlan_filtering") . "\n" if -d "/sys/class/net/$_/bridge" }
     for (sort keys %ends) {
         my ($link, $other) = @{$ends{$_}};
-        $said .= "peer $link $ends{$other}[0]\n" if $ends{$other} && $ends{$other}[1] == $_;
+        $printed .= "peer $link $ends{$other}[0]\n" if $ends{$other} && $ends{$other}[1] == $_;
     }
     # An SDN network on Open vSwitch is a Linux bridge with a port that also belongs to the switch.
-    if (-d "/sys/class/net/ovs-system") { $said .= "ovs $_\n" for (output("ip", "-o", "link", "show", "type", "openvswitch"))[0] =~ /^\d+: ([^:\@\s]+)/mg }
-    for (split /\n/, slurp("/proc/net/vlan/config") // "") { $said .= "vlan $1 $2 $3\n" if /^(\S+)\s*\|\s*(\d+)\s*\|\s*(\S+)/ }
-    return $said;
+    if (-d "/sys/class/net/ovs-system") { $printed .= "ovs $_\n" for (output("ip", "-o", "link", "show", "type", "openvswitch"))[0] =~ /^\d+: ([^:\@\s]+)/mg }
+    for (split /\n/, slurp("/proc/net/vlan/config") // "") { $printed .= "vlan $1 $2 $3\n" if /^(\S+)\s*\|\s*(\d+)\s*\|\s*(\S+)/ }
+    return $printed;
 }
 my ($links, $status) = links();
 bounded("links", $links, $status);
@@ -105,7 +105,7 @@ sub rules {
     bounded($name, $reached);
 }
 sub reached {
-    my ($table, $said, %rules, %leads, %policies, %partial, @tables) = ("filter", "");
+    my ($table, $printed, %rules, %leads, %policies, %partial, @tables) = ("filter", "");
     for (split /\n/, $_[0]) {
         if (/^-A (\S+)/) {
             my $chain = $1;
@@ -116,7 +116,7 @@ sub reached {
         } elsif (/^:(\S+) (\S+)/) { $policies{$table}{$1} = $2 }
         elsif (/^\*(\S+)/) { push @tables, $table = $1 }
         elsif (/^# Table `(\S+)' /) { $partial{$1} = 1 }
-        elsif (!/^(?:#|COMMIT$|$)/) { $said .= "$_\n" }
+        elsif (!/^(?:#|COMMIT$|$)/) { $printed .= "$_\n" }
     }
     # A table that iptables cannot list completely is read from nft.
     for my $name (grep { !$partial{$_} } @tables) {
@@ -127,9 +127,9 @@ sub reached {
             push @chains, $chain;
             push @next, grep { $policies{$name}{$_} } sort keys %{$leads{$name}{$chain}};
         }
-        $said .= join "\n", "*$name", (map { ":$_ $policies{$name}{$_}" } @chains), (map { @{$rules{$name}{$_} // []} } @chains), "";
+        $printed .= join "\n", "*$name", (map { ":$_ $policies{$name}{$_}" } @chains), (map { @{$rules{$name}{$_} // []} } @chains), "";
     }
-    return $said;
+    return $printed;
 }
 for (["ip", "iptables"], ["ip6", "ip6tables"]) {
     my ($family, $tool) = @$_;
@@ -210,11 +210,11 @@ if ($nftables && installed("nft")) {
     rules("$_-nft", "$_-nft-save") for grep { installed("$_-nft-save") } "iptables", "ip6tables";
 }
 if ($uses{nat} && opendir(my $all, "/proc/sys/net/ipv4/conf")) {
-    my $said = (slurp("/proc/sys/net/ipv6/conf/all/forwarding") // "") =~ /^[1-9]/ ? "forwarding6 all\n" : "";
+    my $printed = (slurp("/proc/sys/net/ipv6/conf/all/forwarding") // "") =~ /^[1-9]/ ? "forwarding6 all\n" : "";
     for my $link (sort grep { !/^(?:\.|fw(?:br|ln|pr)\d)/ } readdir $all) {
-        $said .= "$_ $link\n" for grep { (slurp("/proc/sys/net/ipv4/conf/$link/$_") // "") =~ /^[1-9]/ } qw(forwarding route_localnet);
+        $printed .= "$_ $link\n" for grep { (slurp("/proc/sys/net/ipv4/conf/$link/$_") // "") =~ /^[1-9]/ } qw(forwarding route_localnet);
     }
-    bounded("switches", $said);
+    bounded("switches", $printed);
 }
 if ($uses{tproxy}) {
     my ($text, $status) = output("ss", "-H", "-O", "-ltun", "--inet-sockopt");
@@ -230,21 +230,21 @@ if (%named && installed("ipset")) {
         push @{$members{$name}}, $_ if @{$members{$name} //= []} <= 20_000;
         $share{$name} += share($member) if $named{$name};
     }
-    my ($said, %told) = "";
+    my ($printed, %reported_sets) = "";
     my @next = sort keys %named;
     while (defined(my $name = shift @next)) {
-        next if $told{$name}++ || !$kind{$name};
+        next if $reported_sets{$name}++ || !$kind{$name};
         my @has = @{$members{$name} // []};
-        $said .= $kind{$name};
-        if (@has > 20_000 || length(join "", @has) > $left - length $said) {
+        $printed .= $kind{$name};
+        if (@has > 20_000 || length(join "", @has) > $left - length $printed) {
             my $members = defined $caller && members(scalar($kind{$name} =~ / inet6 /), qr/ is NOT in set /, sub { ("ipset", "test", $name, $_[0]) });
-            $said .= $members ? join("", map { "add $name $_\n" } @$members) : "large $name " . ($share{$name} // 1) . "\n";
+            $printed .= $members ? join("", map { "add $name $_\n" } @$members) : "large $name " . ($share{$name} // 1) . "\n";
             next;
         }
-        $said .= join "", @has;
+        $printed .= join "", @has;
         push @next, map { (split ' ')[2] } @has if $kind{$name} =~ / list:set /;
     }
-    section("sets", $said, close($all) ? 0 : 1);
+    section("sets", $printed, close($all) ? 0 : 1);
 }
 # What enabling the firewall would affect. Where it filters already, whatever is in use is allowed.
 if (!$found{filtering}) {

@@ -35,9 +35,9 @@ sub processes {
     return grep { /^\d+$/ && (slurp("/proc/$_/comm") // "") =~ /^(?:$named)$/ } readdir $all;
 }
 sub installed { my ($program) = @_; return grep { -x "$_/$program" } split /:/, $ENV{PATH} // "" }
-# Returns the combined output and status of a program, or of a function run in a child process. After $patience seconds
+# Returns the combined output and status of a program, or of a function run in a child process. After $time_limit seconds
 # the child is killed and not waited for: a process on a hung file system cannot exit.
-our $patience;
+our $time_limit;
 sub output {
     my @command = @_;
     pipe(my $in, my $out) or give_up("cannot create a pipe: $!");
@@ -53,9 +53,9 @@ sub output {
         exit 127;
     }
     close($out);
-    my ($text, $until) = ("", time + ($patience // 0));
+    my ($text, $until) = ("", time + ($time_limit // 0));
     while (1) {
-        if ($patience) {
+        if ($time_limit) {
             vec(my $ready = "", fileno($in), 1) = 1;
             if (time > $until || !select($ready, undef, undef, $until - time + 1)) { kill KILL => $child; return ($text, 124) }
         }
@@ -65,7 +65,7 @@ sub output {
     return ($text, $? & 127 ? 128 + ($? & 127) : $? >> 8);
 }
 # Prints a program's output as a section.
-sub told { my ($name, @command) = @_; section($name, output(@command)) }
+sub command_section { my ($name, @command) = @_; section($name, output(@command)) }
 # Returns all rows of a name service database such as passwd, and whether the list is complete: getent may not enumerate
 # a directory service.
 sub rows_of {

@@ -82,7 +82,7 @@ public record ApiEndpoint(
 
     private static final String CHOOSE = ScriptFile.beside(ApiEndpoint.class, "api-address.sh");
     private static final String SETTINGS = ScriptFile.beside(ApiEndpoint.class, "api-settings.sh");
-    private static final String ANSWER = ScriptFile.beside(ApiEndpoint.class, "api-answer.sh");
+    private static final String ANSWER = ScriptFile.beside(ApiEndpoint.class, "api-request.sh");
 
     /**
      * Returns shell text that sets {@code listeners} to the sockets on the port and {@code ask} to the address to
@@ -134,7 +134,7 @@ public record ApiEndpoint(
         return Probe.command(
                 "proxmox.api-endpoint",
                 Sections.SHELL + "PORT=" + port + "\n" + LISTENERS.replace("@PORT@", Integer.toString(port)) + SETTINGS
-                        + CHOOSE + "section asked echo \"$ask\"\n" + ANSWER,
+                        + CHOOSE + "section asked echo \"$address\"\n" + ANSWER,
                 Duration.ofSeconds(20),
                 output -> parse(Sections.parse(output.stdout())));
     }

@@ -1,17 +1,17 @@
 # Chooses the address to connect to. Given: listeners, as ss prints them.
 # shellcheck disable=SC2154
 choose() {
-    ask=${4%:*}
+    address=${4%:*}
     # The interface that ss may append is part of a link-local address.
-    case $ask in
-        '[fe80:'*']%'*) ask="${ask%%]*}%${ask##*%}]" ;;
+    case $address in
+        '[fe80:'*']%'*) address="${address%%]*}%${address##*%}]" ;;
         '[fe80:'*) ;;
-        '['*%*']') ask="${ask%%%*}]" ;;
-        *%*) ask=${ask%%%*} ;;
+        '['*%*']') address="${address%%%*}]" ;;
+        *%*) address=${address%%%*} ;;
     esac
-    case $ask in
-        '*' | 0.0.0.0) ask=127.0.0.1 ;;
-        '[::]') ask='[::1]' ;;
+    case $address in
+        '*' | 0.0.0.0) address=127.0.0.1 ;;
+        '[::]') address='[::1]' ;;
     esac
 }
 set -f

@@ -2,7 +2,7 @@
 section listeners printf '%s\n' "$listeners"
 printf '#: settings\n'
 key=
-# shellcheck disable=SC2034 # key is used by api-answer.sh
+# shellcheck disable=SC2034 # key is used by api-request.sh
 if [ -e /etc/default/pveproxy ]; then
     while read -r line || [ -n "$line" ]; do
         case $line in

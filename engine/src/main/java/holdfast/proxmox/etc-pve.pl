@@ -8,9 +8,9 @@ sub certificates {
     my $inside = 0;
     return join "", map {
         $inside = /-----BEGIN CERTIFICATE-----/ if /-----BEGIN /;
-        my $said = $inside ? "$_\n" : "";
+        my $printed = $inside ? "$_\n" : "";
         $inside = 0 if /-----END /;
-        $said
+        $printed
     } split /\n/, $_[0];
 }
 # The enabled storages of storage.cfg, with their options. "local" gets its defaults unless it is the standard directory

@@ -34,12 +34,12 @@ sub configured {
 mounted();
 section("ceph-configured") if -e "/etc/pve/ceph.conf";
 # Prints the section headers and the named options of a file.
-sub told_of { my ($name, $file, $options) = @_; contents($name, $file, sub { join "", map { /^\s+(?:$options)\b/ || /^(?:\S+:\s*\S+\s*)?$/ ? "$_\n" : () } split /\n/, $_[0] }) }
-told_of("storages", "/etc/pve/storage.cfg", "nodes|shared|disable");
-told_of("resources", "/etc/pve/ha/resources.cfg", "group|state");
-told_of("groups", "/etc/pve/ha/groups.cfg", "nodes|restricted");
-told_of("rules", "/etc/pve/ha/rules.cfg", "affinity|disable|nodes|resources|strict");
-told_of("replication", "/etc/pve/replication.cfg", "disable|target");
+sub config_section { my ($name, $file, $options) = @_; contents($name, $file, sub { join "", map { /^\s+(?:$options)\b/ || /^(?:\S+:\s*\S+\s*)?$/ ? "$_\n" : () } split /\n/, $_[0] }) }
+config_section("storages", "/etc/pve/storage.cfg", "nodes|shared|disable");
+config_section("resources", "/etc/pve/ha/resources.cfg", "group|state");
+config_section("groups", "/etc/pve/ha/groups.cfg", "nodes|restricted");
+config_section("rules", "/etc/pve/ha/rules.cfg", "affinity|disable|nodes|resources|strict");
+config_section("replication", "/etc/pve/replication.cfg", "disable|target");
 # Which nodes have a device or directory that guests name by a mapping.
 my $mapped = "";
 for my $type ("pci", "usb", "directory") {
@@ -59,7 +59,7 @@ for (@running) {
 }
 section("finished");
 }
-$patience = 2;
+$time_limit = 2;
 my ($text, $status) = output(\&configured);
 if ($status) { print STDERR $status == 124 ? "timed out\n" : $text =~ /([^\n]*\n)$/; exit 1 }
 print $text;

@@ -14,10 +14,10 @@ while ($members =~ /"([A-Za-z0-9-]+)":\s*\{\s*"id":\s*\d+,\s*"online":\s*1,\s*"i
 }
 # Use ring order, starting after this node: sshd rejects some connections once ten are unauthenticated (sshd_config(5),
 # MaxStartups).
-my @asked = (@behind, @before);
-splice @asked, 8 if @asked > 8;
+my @queried = (@behind, @before);
+splice @queried, 8 if @queried > 8;
 my ($begun, @running) = time;
-for my $peer (@asked) {
+for my $peer (@queried) {
     my $child = open(my $in, "-|") // give_up("cannot fork: $!");
     if (!$child) { login("login", @$peer, "true"); exit 0 }
     push @running, $in;
@@ -25,10 +25,10 @@ for my $peer (@asked) {
 section("name", $me);
 my @reached;
 for my $in (@running) {
-    my ($peer, $said) = (shift @asked, join "", <$in>);
+    my ($peer, $printed) = (shift @queried, join "", <$in>);
     close($in) or give_up("a login test was interrupted");
-    print $said;
-    push @reached, $peer if $said =~ /^#= 0\n\z/m;
+    print $printed;
+    push @reached, $peer if $printed =~ /^#= 0\n\z/m;
 }
 # A change on this node breaks logins to it, which the others have cached, or which a member outside the inventory never tries.
 # One at a time, to stay below MaxStartups.
@@ -40,10 +40,10 @@ for my $peer ($own ? @reached : ()) {
 sub login {
     my ($kind, $name, $address, $command) = @_;
     while (1) {
-        my ($said, $status) = output("sh", "-c", "$function\npeer_ssh \"\$1\" \"\$2\" \"\$3\" -oLogLevel=VERBOSE", "sh", $name, $address, $command);
+        my ($printed, $status) = output("sh", "-c", "$function\npeer_ssh \"\$1\" \"\$2\" \"\$3\" -oLogLevel=VERBOSE", "sh", $name, $address, $command);
         return section("$kind $name") if !$status;
-        $said =~ s/^(?:OpenSSH_|Authenticated to |Transferred: |Bytes per second: |Killed by signal ).*\n//mg;
-        return section("$kind $name", $said, $status) if $said !~ /^kex_exchange_identification: /m || time - $begun > 6;
+        $printed =~ s/^(?:OpenSSH_|Authenticated to |Transferred: |Bytes per second: |Killed by signal ).*\n//mg;
+        return section("$kind $name", $printed, $status) if $printed !~ /^kex_exchange_identification: /m || time - $begun > 6;
         select undef, undef, undef, 0.3 + rand 1;
     }
 }

@@ -8,7 +8,7 @@ while ($members =~ /"([A-Za-z0-9-]+)":\s*\{\s*"id":\s*\d+,\s*"online":\s*1,\s*"i
     my ($name, $address) = ($1, $2);
     next if $name eq $me;
     my $child = open(my $in, "-|") // give_up("cannot fork: $!");
-    if (!$child) { told("peer $name", "sh", "-c", "$function\npeer_ssh \"\$1\" \"\$2\" 'systemctl is-system-running'", "sh", $name, $address); exit 0 }
+    if (!$child) { command_section("peer $name", "sh", "-c", "$function\npeer_ssh \"\$1\" \"\$2\" 'systemctl is-system-running'", "sh", $name, $address); exit 0 }
     push @running, $in;
 }
 for my $in (@running) { print while <$in>; close $in }

@@ -3,7 +3,7 @@ my ($address) = split ' ', $ENV{SSH_CONNECTION} // "";
 # sshd's own penalties (PerSourcePenalties) expire within seconds. These tools count failures for ten minutes by
 # default.
 my $seconds = processes("fail2ban-server|sshguard|crowdsec") ? 600 : 30;
-$patience = 5;
+$time_limit = 5;
 my ($log, $status) = output("journalctl", "--quiet", "--output=cat", "--since=-${seconds}s", "_COMM=sshd", "_COMM=sshd-session");
 give_up("journalctl failed: $log") if $status;
 my $user = qr/(?:invalid|authenticating) user/;

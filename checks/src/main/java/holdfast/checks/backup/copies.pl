@@ -10,7 +10,7 @@ section("trouble", $running ? "" : needed("$state/trouble"));
 my ($to, $file) = $last =~ m{^to (/.*)\nfile (.*)$}m;
 if (defined $to) {
     # Access to a hung storage blocks indefinitely.
-    $patience = 5;
+    $time_limit = 5;
     section("file", output(sub { print -e "$to/$file" ? -s _ : -d $to ? "gone" : "away" }));
 }
 section("timer", lstat("/etc/systemd/system/timers.target.wants/holdfast-backup.timer") ? "on" : "off");

@@ -109,7 +109,7 @@ my @queries;
 for my $name (@names) {
     my $child = open(my $in, "-|") // give_up("cannot fork: $!");
     if (!$child) {
-        $patience = 20;
+        $time_limit = 20;
         my ($text, $status) = output("pvesh", "get", "/nodes/$node/storage/$name/content", "--content", "backup", "--output-format", "json");
         if ($status == 0) { print newest($name, $text =~ /(\[.*\])/s ? $1 : $text) }
         else { print row("silent", $name, $status == 124 ? "the storage did not respond" : substr($text =~ s/[^ -~]+/ /gr, 0, 200)) }
@@ -152,7 +152,7 @@ for my $file ("/var/log/pve/tasks/index.1", "/var/log/pve/tasks/index") {
 sub address {
     my ($server) = ($_[0] // "") =~ /^([A-Za-z0-9_.:-]{1,253})$/ or return;
     return lc $server if $server =~ /^(?:[0-9.]+|.*:.*)$/;
-    local $patience = 5;
+    local $time_limit = 5;
     return ((output("getent", "ahosts", "--", $server))[0] =~ /^([0-9a-fA-F.:]+)\s/, $server)[0];
 }
 my %servers = map { ($_ => scalar address($all{$_}{server})) } @names;

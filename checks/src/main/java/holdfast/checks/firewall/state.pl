@@ -4,11 +4,11 @@ mounted();
 contents("cluster.fw", "/etc/pve/firewall/cluster.fw");
 contents("host.fw", "/etc/pve/local/host.fw");
 # Query nftables only if it is in use: listing a missing table would load its kernel module.
-if (needed("/etc/pve/local/host.fw") =~ /^[ \t]*nftables:[ \t]*1/mi && installed("nft")) { told("nft", "nft", "-t", "list", "table", "inet", "proxmox-firewall") }
+if (needed("/etc/pve/local/host.fw") =~ /^[ \t]*nftables:[ \t]*1/mi && installed("nft")) { command_section("nft", "nft", "-t", "list", "table", "inet", "proxmox-firewall") }
 section("back-end", "", -x "/usr/libexec/proxmox/proxmox-firewall" ? 0 : 1);
 section("connection", $ENV{SSH_CONNECTION});
 my ($me) = (slurp("/proc/sys/kernel/hostname") // "") =~ /^([^.\n]+)/;
-told("self", "getent", "ahosts", $me // "localhost");
+command_section("self", "getent", "ahosts", $me // "localhost");
 # datacenter.cfg may contain a proxy password, so only two of its lines are read.
 section("networks", join "", map { /^(?:migration|replication):/ ? "$_\n" : () } split /\n/, needed("/etc/pve/datacenter.cfg"));
 # The networks of Ceph's servers and clients.

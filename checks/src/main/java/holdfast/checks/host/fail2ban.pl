@@ -49,7 +49,7 @@ push @ports, ($ENV{SSH_CONNECTION} // "") =~ / (\d+)$/;
 section("ssh-ports", "@ports");
 
 # Members also connect from the migration and replication networks. /etc/pve can hang.
-local $patience = 4;
+local $time_limit = 4;
 my ($datacenter, $unread) = output(sub { print needed("/etc/pve/datacenter.cfg") });
 section("networks", join(" ", $datacenter =~ /^(?:migration|replication):.*network=([0-9a-fA-F.:\/]+)/mg), $unread);
 section("finished");

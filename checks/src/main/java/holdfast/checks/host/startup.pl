@@ -1,6 +1,6 @@
 # Reads the configuration that the next boot depends on. A boot partition is read from its raw device, because mounting
 # it would change the node. Requires sections.pl.
-$patience = 3;
+$time_limit = 3;
 sub first_line { return ((slurp($_[0]) // "") =~ /^([^\n]*)/)[0] // "" }
 
 # Lists the boot-related files of a FAT32 file system with their sizes. Names are in lower case, because FAT ignores
@@ -126,7 +126,7 @@ section("name", $me);
 section("next-name", (needed("/etc/hostname") =~ /^\s*([^#.\s]+)/m)[0]);
 my $named = join "", map { /^\s*([0-9a-fA-F:.]+)\s(?:[^#]*\s)?\Q$me\E(?=[\s#]|$)/i ? "$1\n" : () } split /\n/, needed("/etc/hosts");
 section("hosts", $named);
-told("resolved", "getent", "ahosts", $me) unless $named;
+command_section("resolved", "getent", "ahosts", $me) unless $named;
 section("fallback", "", needed("/etc/nsswitch.conf") =~ /^hosts:.*\bmyhostname\b/m ? 0 : 1);
 section("own", join "\n", own_addresses());
 

@@ -10,7 +10,7 @@ my $algorithms = "kexalgorithms|ciphers|macs|hostkeyalgorithms";
 installed("sshd") or give_up("sshd is not installed", 127);
 
 # The command-line options of the running daemon override its files.
-my ($unit, $unanswered) = output("systemctl", "show", "--timestamp=unix", "-p", "MainPID,ActiveState,ExecMainStartTimestampMonotonic,ExecReload", "ssh.service", "ssh.socket");
+my ($unit, $unit_status) = output("systemctl", "show", "--timestamp=unix", "-p", "MainPID,ActiveState,ExecMainStartTimestampMonotonic,ExecReload", "ssh.service", "ssh.socket");
 my $socket = $unit =~ s/\n\n(.*)/\n/s ? $1 : "";
 section("socket", $socket =~ /^ActiveState=active$/m ? "yes" : "");
 my ($pid) = $unit =~ /^MainPID=([1-9]\d*)$/m;
@@ -115,7 +115,7 @@ sub wild {
 my %files = map { $_->[0] => 1 } @written;
 my $changed = join "", map { my @at = stat; @at ? "$at[9] $_\n$at[10] $_\n" : () } sort keys %files, "/etc/ssh/sshd_config.d";
 section("changed", $changed);
-section("loaded", $unit, $unanswered);
+section("loaded", $unit, $unit_status);
 section("read", (stat "/run/sshd.pid")[9]) if $pid && $pid eq ($listener // "");
 
 # The source addresses to test: members, this node, admin networks, addresses in Match blocks, and outside addresses.
@@ -193,9 +193,9 @@ my @matches = map { $_->[2] =~ /^match (.*)/s ? $1 : () } @written;
 sub effective {
     my ($user, $host, $address, $to, $port) = @_;
     my $caller = "user=$user,host=$host,addr=$address" . ($to eq "" ? "" : ",laddr=$to") . ($port eq "" ? "" : ",lport=$port");
-    my ($answer, $status) = output("sshd", "-T", @options, "-C", $caller);
-    give_up($answer) if $status;
-    return $answer;
+    my ($response, $status) = output("sshd", "-T", @options, "-C", $caller);
+    give_up($response) if $status;
+    return $response;
 }
 my $general = effective("root", "203.0.113.77", "203.0.113.77", $laddr eq "" ? "127.0.0.1" : $laddr, $lport eq "" ? 22 : $lport);
 section("algorithms", join "\n", $general =~ /^((?:$algorithms) .*)$/mg);
@@ -282,16 +282,16 @@ if (@matches) {
     # If a Match block tests the local port or address, try all of them.
     if ("@matches" =~ /local(?:port|address)/i) {
         my %ports = map { s/.*://r => 1 } $general =~ /^(?:port|listenaddress) (\S+)$/mg;
-        my @ours = "@matches" =~ /localaddress/i ? (output("ip", "-o", "addr", "show"))[0] =~ /^\d+: (?!lo\b)\S+\s+\S+\s+([0-9a-fA-F.:]+)/mg : $laddr;
-        push @ours, "@matches" =~ /localaddress\W+(?:\S*,)?(?:127\.|::1\b)/i ? ("127.0.0.1", "::1") : ();
-        @locals = map { my $own = $_; map { "$own/$_" } sort keys %ports ? sort keys %ports : $lport } @ours;
+        my @own_addresses = "@matches" =~ /localaddress/i ? (output("ip", "-o", "addr", "show"))[0] =~ /^\d+: (?!lo\b)\S+\s+\S+\s+([0-9a-fA-F.:]+)/mg : $laddr;
+        push @own_addresses, "@matches" =~ /localaddress\W+(?:\S*,)?(?:127\.|::1\b)/i ? ("127.0.0.1", "::1") : ();
+        @locals = map { my $own = $_; map { "$own/$_" } sort keys %ports ? sort keys %ports : $lport } @own_addresses;
     }
     # If a directory service provides accounts, it must be queried: the local files alone would miss users that a
     # pattern matches.
     my $listed = sub {
         my ($database, $what) = @_;
-        my ($rows, $whole) = rows_of($database);
-        return $rows if $whole;
+        my ($rows, $is_complete) = rows_of($database);
+        return $rows if $is_complete;
         ($rows, my $failed) = output("getent", $database);
         give_up("the $what cannot be listed, so the Match blocks cannot be evaluated") if $failed;
         return $rows;
@@ -380,11 +380,11 @@ sub listed {
 }
 
 # The settings for each type of connection that was queried.
-my %said;
-sub answered { my ($caller, $answer) = @_; section("ask $caller", join "\n", $answer =~ /^((?:$keywords) .*)$/mg) }
+my %printed;
+sub settings_section { my ($caller, $response) = @_; section("ask $caller", join "\n", $response =~ /^((?:$keywords) .*)$/mg) }
 my %first;
-my %answers = $laddr eq "" ? () : (seen_as("root", "203.0.113.77", "$laddr/$lport") => $general);
-sub ask {
+my %responses = $laddr eq "" ? () : (seen_as("root", "203.0.113.77", "$laddr/$lport") => $general);
+sub query_sshd {
     my ($user, $address, $own) = @_;
     my $caller = "$user $address $own";
     my $kind = seen_as(@_);
@@ -392,20 +392,20 @@ sub ask {
     $first{$kind} = $caller;
     give_up("the Match blocks distinguish more than 800 types of connection") if keys %first > 800;
     my ($from, $host) = split /@/, $address, 2;
-    $said{$kind} = $answers{$kind} // effective($user, $host // $from, $from, split(m{/}, $own, 2));
-    answered($caller, $said{$kind});
+    $printed{$kind} = $responses{$kind} // effective($user, $host // $from, $from, split(m{/}, $own, 2));
+    settings_section($caller, $printed{$kind});
 }
-if (!@matches) { answered("root $addresses[0][1] $laddr/$lport", $general) }
+if (!@matches) { settings_section("root $addresses[0][1] $laddr/$lport", $general) }
 else {
-    my (%asked, %sample);
+    my (%queried, %sample);
     $sample{$_} = 1 for @samples;
-    for my $user (grep { !$asked{$_}++ } @users) {
+    for my $user (grep { !$queried{$_}++ } @users) {
         my $peers = 0;
         for (@addresses) {
             my ($kind, $address) = @$_;
             # Root is tested from every member, and other users only where the configuration distinguishes members.
             next if $user ne "root" && $kind eq "PEER" && ++$peers > 3 && !$sample{$address};
-            ask($user, $address, $_) for @locals;
+            query_sshd($user, $address, $_) for @locals;
         }
     }
 }

@@ -1,5 +1,5 @@
 # Reads the SMART status of disks and the status of ZFS pools. Requires sections.pl.
-$patience = 8;
+$time_limit = 8;
 sub entries { opendir(my $all, $_[0]) or return; return grep { !/^\./ } sort readdir $all }
 my @disks = -e "/run/systemd/container" ? () : grep { /^(?:sd[a-z]+|nvme\d+n\d+)$/ } entries("/sys/block");
 my $zfs = "/proc/spl/kstat/zfs";
@@ -20,7 +20,7 @@ for my $disk (@disks) {
 }
 section("disks", $disks);
 if (entries($zfs)) {
-    told("pools", "zpool", "status", "-x");
-    told("full", "zpool", "list", "-H", "-p", "-o", "name,capacity");
+    command_section("pools", "zpool", "status", "-x");
+    command_section("full", "zpool", "list", "-H", "-p", "-o", "name,capacity");
 } else { absent("pools"); absent("full") }
 section("finished");

@@ -1,5 +1,5 @@
 # Reads the state of arrays, pools, file systems and storages. Requires sections.pl and etc-pve.pl.
-$patience = 3;
+$time_limit = 3;
 sub entries { opendir(my $all, $_[0]) or return; return grep { !/^\./ } sort readdir $all }
 sub value { return (slurp($_[0]) // give_up("$_[0]: $!")) =~ s/\s+$//r }
 contents("container", "/run/systemd/container");
@@ -15,7 +15,7 @@ if (!-e "/run/systemd/container") {
     }
     section("btrfs", $missing);
     # Without --noflush, the query commits a thin pool's metadata, and can block on a stalled disk.
-    if (grep { /^dm-/ } entries("/sys/block")) { told("volumes", "dmsetup", "status", "--noflush") } else { absent("volumes") }
+    if (grep { /^dm-/ } entries("/sys/block")) { command_section("volumes", "dmsetup", "status", "--noflush") } else { absent("volumes") }
 }
 
 # Rows: NAME directory PATH for df; NAME usage TOTAL USED as pvestatd last reported it, so that no server is contacted; NAME inactive.
@@ -40,5 +40,5 @@ sub storage_rows {
 # In a child process, because pmxcfs can hang.
 my ($storages, $status) = -e "/usr/bin/pmxcfs" ? output(\&storage_rows) : ("", 0);
 section("storages", $storages, $status);
-told("space", "df", "-Pk", grep({ -d } "/", "/boot", "/var", "/var/log", "/var/tmp"), $storages =~ m{^\S+ directory (/.*)$}mg);
+command_section("space", "df", "-Pk", grep({ -d } "/", "/boot", "/var", "/var/log", "/var/tmp"), $storages =~ m{^\S+ directory (/.*)$}mg);
 section("finished");

@@ -2,13 +2,13 @@
 # connect. Requires sections.pl.
 installed("systemctl") or give_up("systemctl is not installed: the time daemons cannot be listed", 127);
 # Data for the fix. "chronyd -p" prints the merged configuration and exits (chronyd(8)).
-$patience = 4;
+$time_limit = 4;
 if (installed("chronyd")) {
     section("chronyd");
-    told("chrony-config", "chronyd", "-p");
+    command_section("chrony-config", "chronyd", "-p");
 } else {
     section("chronyd", "", 127);
-    told("packages", "dpkg-query", "-W", "-f", '${Package} ${db:Status-Status}\n', qw(chrony systemd-timesyncd ntpsec ntp openntpd));
+    command_section("packages", "dpkg-query", "-W", "-f", '${Package} ${db:Status-Status}\n', qw(chrony systemd-timesyncd ntpsec ntp openntpd));
 }
 my $wanted = "";
 for my $target (qw(multi-user sysinit)) {
@@ -22,21 +22,21 @@ section("units", $units);
 my %runs = map { my ($name) = /^Id=(.*)\.service$/m; /^ActiveState=active$/m ? ($name => 1) : () } split /\n\n/, $units;
 section("now", time);
 if ($runs{chrony}) {
-    told("chrony-tracking", "chronyc", "-c", "-n", "tracking");
-    told("chrony-sources", "chronyc", "-c", "-n", "sources");
+    command_section("chrony-tracking", "chronyc", "-c", "-n", "tracking");
+    command_section("chrony-sources", "chronyc", "-c", "-n", "sources");
 }
 if ($runs{"systemd-timesyncd"}) {
-    told("timedatectl", "timedatectl", "show", "-p", "NTPSynchronized");
-    told("timesyncd", "timedatectl", "show-timesync");
+    command_section("timedatectl", "timedatectl", "show", "-p", "NTPSynchronized");
+    command_section("timesyncd", "timedatectl", "show-timesync");
     # Touched at each synchronization (systemd-timesyncd.service(8)); absent before the first.
     my @last = stat "/run/systemd/timesync/synchronized";
     section("timesyncd-last", $last[9]) if @last;
 }
 if ($runs{ntpsec} || $runs{ntp}) {
-    told("ntp-rv", "ntpq", "-c", "rv");
-    told("ntp-peers", "ntpq", "-pn");
+    command_section("ntp-rv", "ntpq", "-c", "rv");
+    command_section("ntp-peers", "ntpq", "-pn");
 }
-told("openntpd", "ntpctl", "-s", "status") if $runs{openntpd};
+command_section("openntpd", "ntpctl", "-s", "status") if $runs{openntpd};
 
 # Daemons in containers are also visible, with a second PID in their own namespace. With -x, a daemon does not adjust
 # the clock.

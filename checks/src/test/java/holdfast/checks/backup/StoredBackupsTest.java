@@ -63,7 +63,7 @@ final class StoredBackupsTest {
                                 .replace("/proc/net/arp", root + "/proc/arp")
                                 .replace("/proc/self/mounts", root + "/proc/mounts")
                                 .replace("/var/log/pve", root + "/var/log/pve")
-                                .replace("$patience = 20", "$patience = 1"))
+                                .replace("$time_limit = 20", "$time_limit = 1"))
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile());
         builder.environment().put("PATH", root + "/bin:/usr/bin:/bin");

@@ -1,4 +1,4 @@
-# Tests the API from the node itself. Given: PORT, ask, listeners, and key if pveproxy's settings name one.
+# Tests the API from the node itself. Given: PORT, address, listeners, and key if pveproxy's settings name one.
 command -v openssl >/dev/null || { echo 'openssl is not installed' >&2; exit 127; }
 file=/etc/pve/local/pve-ssl.pem
 # shellcheck disable=SC2154
@@ -7,7 +7,7 @@ file=/etc/pve/local/pve-ssl.pem
 tls() {
     # shellcheck disable=SC2154 # given
     printf 'GET /api2/json/access/domains HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' |
-        { timeout -k 1 "$1" openssl s_client -ign_eof -showcerts -connect "$ask:$PORT" 2>&1; printf '\nstatus %s\n' "$?"; } |
+        { timeout -k 1 "$1" openssl s_client -ign_eof -showcerts -connect "$address:$PORT" 2>&1; printf '\nstatus %s\n' "$?"; } |
         awk -v file="$file" '
             function leaf(line) { gsub(/[ \r]/, "", line); return line }
             # Session keys must not leave the node. Dropping lines that vary also lets unchanged output be recognized.
@@ -29,24 +29,24 @@ young() {
 uptime() { read -r now _ </proc/uptime && now=${now%.*}; }
 uptime
 until=$((now + 8))
-answer=$(tls 9)
+response=$(tls 9)
 other=$?
 uptime
 # The old pveproxy workers still respond for a few seconds after a reload.
 while [ "$other" = 3 ] && [ "$now" -lt "$until" ] && young; do
     sleep 1
-    answer=$(tls 3)
+    response=$(tls 3)
     other=$?
     uptime
 done
 # A handshake limited to these cipher suites. The node's OpenSSL configuration must not prevent the attempt.
 handshake() {
-    OPENSSL_CONF=/dev/null timeout -k 1 2 openssl s_client -brief -verify_quiet -no-CAfile -no-CApath -connect "$ask:$PORT" "$@" </dev/null 2>&1
+    OPENSSL_CONF=/dev/null timeout -k 1 2 openssl s_client -brief -verify_quiet -no-CAfile -no-CApath -connect "$address:$PORT" "$@" </dev/null 2>&1
 }
 # Test obsolete protocols only after a handshake has ended, successfully or not: a hung server is not tried again. The
 # first offer has every TLS 1.1 suite and every suite without forward secrecy; if it is rejected, no second test is
 # needed.
-case $answer in
+case $response in
     *'-----END CERTIFICATE'* | *'SSL routines'*)
         outdated=$(handshake -min_protocol TLSv1 -max_protocol TLSv1.2 -cipher kRSA:SHA1:@SECLEVEL=0)
         static=$outdated
@@ -60,4 +60,4 @@ case $answer in
         ;;
 esac
 # The last section marks the output as complete.
-printf '#: tls\n%s\n#= 0\n' "$answer"
+printf '#: tls\n%s\n#= 0\n' "$response"
