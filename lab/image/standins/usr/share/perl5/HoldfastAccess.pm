@@ -1,9 +1,9 @@
 package HoldfastAccess;
 
-# Who may do what, for the stand-ins of pveum, pvesh and the API: user.cfg and its companions read, judged and written
-# as the genuine programs do (libpve-access-control 8.2 and 9.1). Everything lies below $HOLDFAST_LAB_ROOT, which is
-# empty on a node of its own and the private directory of an embedded one. Whatever refuses dies with a line of text,
-# or with { code, message, errors, exit } where more is to be said.
+# Access control for the pveum, pvesh and API stand-ins: reads, evaluates and writes user.cfg and the related files like
+# the real programs (libpve-access-control 8.2 and 9.1). All paths are under $HOLDFAST_LAB_ROOT, which is empty on a
+# container node and the private directory on an embedded node. Errors die with a line of text, or with { code, message,
+# errors, exit } for more detail.
 
 use strict;
 use warnings;
@@ -26,7 +26,7 @@ sub json { return JSON::PP->new->canonical->utf8->allow_nonref->encode($_[0]) }
 sub fail { my ($message, %more) = @_; die { message => $message, %more } }
 sub param_error { my (%errors) = @_; fail('Parameter verification failed.', code => 400, errors => \%errors) }
 
-# What a refusal says, on one line.
+# Formats an error as one line.
 sub say_error {
     my ($error) = @_;
     my $text = ref $error ? $error->{message} : $error;
@@ -44,14 +44,14 @@ sub slurp {
     return $text // '';
 }
 
-# A package's version, or nothing.
+# Returns a package's version, or nothing.
 sub installed {
     my ($package) = @_;
     my $told = `dpkg-query -W -f '\${Package} \${Version}\n' $package 2>/dev/null` // '';
     return $told =~ /^\Q$package\E (\d\S*)/m ? $1 : undef;
 }
 
-# (8, '8.2.3'): what is installed decides which roles and paths exist.
+# (8, '8.2.3'): the installed version determines which roles and paths exist.
 my @release;
 
 sub release {
@@ -65,7 +65,7 @@ sub release {
 
 sub read_cfg { return slurp(at("/etc/pve/$_[0]")) }
 
-# An embedded node's files are on a disk; its members count their votes elsewhere.
+# An embedded node's files are on a plain disk, so its quorum state is stored separately.
 sub quorate {
     if (root() ne '') {
         my $told = slurp(at('/state/quorum')) // return 1;
@@ -75,7 +75,7 @@ sub quorate {
     return ($st[2] & 0200) ? 1 : 0;
 }
 
-# Written beside and moved over it, as Proxmox does. Embedded members each have a copy of what a cluster shares.
+# Writes a temporary file and renames it, as Proxmox VE does. Each embedded member has its own copy of the shared files.
 sub write_cfg {
     my ($name, $text) = @_;
     for my $top ('', root() eq '' ? () : split /\n/, slurp(at('/state/peers')) // '') {
@@ -90,7 +90,7 @@ sub write_cfg {
     }
 }
 
-# The lock of a file: without quorum a second goes by for each line on stderr, and then it is refused with EACCES (13).
+# Locks a file. Without quorum, prints one line per second on stderr and then fails with EACCES (13).
 sub locked {
     my ($name, $failed, $code) = @_;
     (my $id = "file-$name") =~ tr{./}{_};
@@ -100,7 +100,7 @@ sub locked {
     my $got;
     mkdir at('/etc/pve/priv/lock');
     for (my $try = 1; ; $try++) {
-        # A disk refuses nobody; a cluster file system without quorum does.
+        # A plain disk always allows the write; a cluster file system without quorum does not.
         $got = quorate() && mkdir $lock;
         last if $got || $try == 10;
         print STDERR "trying to acquire cfs lock '$id' ...\n";
@@ -114,7 +114,7 @@ sub locked {
     my $error = $@;
     rmdir $lock;
     if ($error) {
-        # Refusals of a parameter keep their shape; all others say what failed.
+        # Parameter errors are passed on unchanged; all others are prefixed with the failed operation.
         die $error if ref $error && $error->{errors};
         my $exit = ref $error ? $error->{exit} : undef;
         fail("$failed: " . say_error($error) . "\n", defined $exit ? (exit => $exit) : ());
@@ -151,7 +151,7 @@ sub normal_path {
     return $path =~ m{^[A-Za-z0-9.\-_/]+$} ? $path : undef;
 }
 
-# Whether rights can be given there: the list grew with the releases.
+# Whether permissions can be granted on the path. Later releases allow more paths.
 sub known_path {
     my ($path) = @_;
     my ($name, $word) = (qr/[A-Za-z0-9.\-_]+/, qr/[A-Za-z0-9]+/);
@@ -163,7 +163,7 @@ sub known_path {
         |/sdn/zones(?:/$name(?:/$name(?:/[1-9][0-9]{0,3})?)?)?|/vms(?:/[1-9][0-9]{2,})?|/mapping(?:/$name){0,2})$}x;
 }
 
-# As a walk over the tree meets them: a path before what is below it, neighbours by name.
+# Sorts depth-first: parents before children, siblings by name.
 sub order_paths { return map { $_->[1] } sort { $a->[0] cmp $b->[0] } map { my $p = $_; [ join("\0", split m{/}, $p eq '/' ? '' : $p), $p ] } @_ }
 
 # --- roles
@@ -188,7 +188,7 @@ my %NEWER = (
 my %OLDER = (VM => [ [], [qw(VM.Monitor)], [], [] ]);
 my $builtin;
 
-# The roles that no file holds, by name: { privilege => 1 }.
+# The built-in roles by name: { privilege => 1 }.
 sub builtin_roles {
     return $builtin if $builtin;
     my $more = (release())[0] >= 9 ? \%NEWER : \%OLDER;
@@ -198,7 +198,7 @@ sub builtin_roles {
         $role{Administrator}{$_} = 1 for @$top, @$admin, @$user, @$audit;
         for my $privilege (@$admin, @$user, @$audit) {
             $role{"PVE${area}Admin"}{$privilege} = 1;
-            # Handing hardware to guests is left to the few.
+            # PVEAdmin may not modify hardware mappings.
             $role{PVEAdmin}{$privilege} = 1 unless $privilege eq 'Mapping.Modify';
         }
         if (@$user) { $role{"PVE${area}User"}{$_} = 1 for @$user, @$audit }
@@ -226,8 +226,8 @@ sub encode {
     return $bytes;
 }
 
-# { users, groups, pools, roles, acl => { path => { users|groups|tokens => { id => { role => propagate } } } }, vms };
-# what is not valid is dropped with a line on stderr, and the rest stays.
+# { users, groups, pools, roles, acl => { path => { users|groups|tokens => { id => { role => propagate } } } }, vms }
+# Invalid entries are dropped with a warning on stderr; the rest is retained.
 sub parse_users {
     my ($text, $warn) = @_;
     $warn //= sub { print STDERR "user config - $_[0]\n" };
@@ -279,7 +279,7 @@ sub group_record {
     $group->{comment} = decode($comment) if $comment;
     for my $member (split_list($members)) {
         if (!user_name($member)) { $warn->("ignore invalid group member '$member'"); next }
-        # A member that does not exist stays in the list all the same.
+        # A member that does not exist still stays in the list.
         if ($cfg->{users}{$member}) { $cfg->{users}{$member}{groups}{$id} = 1 }
         else { $warn->("ignore invalid group member '$member'") }
         $group->{users}{$member} = 1;
@@ -289,7 +289,7 @@ sub group_record {
 sub pool_record {
     my ($cfg, $warn, $id, $comment, $guests, $stores) = @_;
     return $warn->("ignore pool '" . ($id // '') . "' - invalid characters in pool name") unless defined $id && pool_name($id);
-    # Pools above it exist with it.
+    # Parent pools are created implicitly.
     for (my $above = $id; ; ) {
         $cfg->{pools}{$above} //= { vms => {}, storage => {} };
         last unless $above =~ s{/[^/]+$}{};
@@ -312,7 +312,7 @@ sub pool_record {
 sub role_record {
     my ($cfg, $warn, $id, $list) = @_;
     return $warn->("ignore role '" . ($id // '') . "' - invalid characters in role name") unless defined $id && group_name($id);
-    # Those that are built in are nobody's to change.
+    # Built-in roles cannot be changed.
     my $role = builtin_roles()->{$id} ? {} : ($cfg->{roles}{$id} //= {});
     for my $privilege (split_list($list)) {
         if (is_privilege($privilege)) { $role->{$privilege} = 1 }
@@ -336,8 +336,8 @@ sub acl_record {
                 $warn->("ignore invalid acl member '$subject'") unless $cfg->{users}{$subject};
                 $cfg->{acl}{$path}{users}{$subject}{$role} = $propagate;
             } else {
-                # Other than for users and groups, the entry of a token that is gone does not survive; and whatever is
-                # neither is taken for a token.
+                # Unlike for users and groups, the entry of a deleted token is dropped. Any subject that is not a user
+                # or group is treated as a token.
                 my ($user, $token) = token_name($subject);
                 if (defined $token && $cfg->{users}{$user} && $cfg->{users}{$user}{tokens}{$token}) { $cfg->{acl}{$path}{tokens}{$subject}{$role} = $propagate }
                 else { $warn->("ignore invalid acl token '$subject'") }
@@ -380,7 +380,7 @@ sub format_users {
         for my $kind ([ 'groups', '@' ], [ 'users', '' ], [ 'tokens', '' ]) {
             my $entries = $cfg->{acl}{$path}{ $kind->[0] } // {};
             for my $id (keys %$entries) {
-                # What root@pam may do is never written down.
+                # The permissions of root@pam are never stored.
                 next if $kind->[0] eq 'users' && $id eq 'root@pam';
                 for my $propagate (0, 1) {
                     my $list = join ',', grep { $entries->{$id}{$_} == $propagate } sort keys %{ $entries->{$id} };
@@ -411,8 +411,8 @@ sub save_tokens { my ($secret) = @_; write_cfg('priv/token.cfg', join '', map { 
 
 # --- realms
 
-# ([ realms in their order ], { realm => { type, key => value } }). Only a line without anything ends a section, and of two
-# equal options the first counts.
+# ([ realms in file order ], { realm => { type, key => value } }). Only a completely empty line ends a section. If an
+# option is repeated, the first value wins.
 sub domains {
     my (@order, %realm, $at);
     for my $line (split /\n/, read_cfg('domains.cfg') // '') {
@@ -426,7 +426,7 @@ sub domains {
             push @order, $2;
         }
     }
-    # Two exist whatever the file says.
+    # These two realms always exist.
     for my $own ([ 'pve', 'Proxmox VE authentication server' ], [ 'pam', 'Linux PAM standard authentication' ]) {
         next if $realm{ $own->[0] };
         $realm{ $own->[0] } = { type => $own->[0], comment => $own->[1] };
@@ -459,9 +459,9 @@ sub tfa {
 
 sub save_tfa { write_cfg('priv/tfa.cfg', json($_[0])) }
 
-# --- rights
+# --- permissions
 
-# { role => propagate } that a user or token has on a path, without pools and without what its owner lacks.
+# { role => propagate } of a user or token on a path, ignoring pools and the limits of the token's owner.
 sub roles {
     my ($cfg, $id, $path) = @_;
     if (my ($owner, $token) = token_name($id)) {
@@ -485,7 +485,7 @@ sub roles {
                 $new = { %$new, %{ $given->($node->{groups}{$group}) } };
             }
         }
-        # What is said further down takes the place of all that was said above.
+        # Entries on a deeper path replace all inherited ones.
         $found = $new if %$new;
         $here .= "/$step[$depth]" unless $final;
     }
@@ -525,7 +525,7 @@ sub permissions {
     return { map { ($_ => $owners->{$_} && $privilege{$_} ? 1 : 0) } grep { defined $owners->{$_} } keys %privilege };
 }
 
-# { path => { privilege => propagate } } for every path that somebody named, without those where nothing is allowed.
+# { path => { privilege => propagate } } for every configured path, except those without any privilege.
 sub effective {
     my ($cfg, $id) = @_;
     my %path = map { ($_ => 1) } qw(/ /access /access/groups /nodes /pool /sdn /storage /vms);
@@ -546,7 +546,7 @@ sub effective {
 
 sub refused { my ($what) = @_; fail("Permission check failed" . (defined $what ? " ($what)" : '') . "\n", code => 403) }
 
-# Every one of the privileges.
+# Requires all of the privileges.
 sub check {
     my ($cfg, $id, $path, $privileges, $quiet) = @_;
     my $has = permissions($cfg, $id, $path);
@@ -558,7 +558,7 @@ sub check {
     return 1;
 }
 
-# One of the privileges.
+# Requires at least one of the privileges.
 sub check_any {
     my ($cfg, $id, $path, $privileges, $quiet) = @_;
     my $has = permissions($cfg, $id, $path);
@@ -567,7 +567,7 @@ sub check_any {
     refused("$path, " . join '|', @$privileges);
 }
 
-# --- who is it
+# --- authentication
 
 sub enabled_user {
     my ($cfg, $id) = @_;
@@ -578,7 +578,7 @@ sub enabled_user {
     return $user;
 }
 
-# The id of a token that came as ID=SECRET.
+# Verifies ID=SECRET and returns the token ID.
 sub token_verified {
     my ($cfg, $given) = @_;
     fail("no tokenid specified\n") unless $given =~ /^(.*)=(.*)$/;

@@ -1,8 +1,7 @@
 package HoldfastAccessApi;
 
-# The part of Proxmox's API that is about users, tokens, groups, roles, ACLs, realms, second factors, pools and the
-# datacenter's options: parameters, permissions, what is changed, and what is answered. pveum, pvesh and the API on
-# port 8006 all come here, the first two as root@pam.
+# The Proxmox VE API for users, tokens, groups, roles, ACLs, realms, second factors, pools and datacenter options:
+# parameters, permissions, changes and responses. Used by pveum and pvesh (as root@pam) and by the API on port 8006.
 
 use strict;
 use warnings;
@@ -14,7 +13,7 @@ use JSON::PP ();
 
 our @EXPORT_OK = qw(method_for call run cfg newer_than set_password password_right);
 
-# What the parser has to say is said once.
+# Parser warnings are printed only once.
 my $said;
 our $quiet;
 sub cfg { return $said++ || $quiet ? users(sub { }) : users() }
@@ -78,9 +77,9 @@ sub password_right {
     return defined $hash && $hash =~ /^\$/ && (crypt($password, $hash) // '') eq $hash;
 }
 
-# --- who may do it
+# --- authorization
 
-# One of the privileges on all groups, or on one that the user belongs to.
+# Requires one of the privileges on all groups, or on a group that the user belongs to.
 sub over_user {
     my ($cfg, $auth, $id, @privileges) = @_;
     existing_user($cfg, $id);
@@ -118,17 +117,17 @@ sub everybody { 1 }
 sub needs { my ($path, @privileges) = @_; return sub { my ($cfg, $auth, $p) = @_; (my $at = $path) =~ s/\{(\w+)\}/$p->{$1}/g; check_any($cfg, $auth, $at, \@privileges) } }
 sub tokens_of { my ($cfg, $auth, $p) = @_; return 1 if $auth eq $p->{userid}; over_user($cfg, $auth, $p->{userid}, 'User.Modify') }
 
-# --- what is asked for
+# --- methods
 
 my @METHOD;
 
-# "GET /access/users/{userid}", parameters with their types ("!" for what must be given), who may, what is done.
+# Declares a method: "GET /access/users/{userid}", typed parameters ("!" if required), permission check, handler.
 sub method {
     my ($line, $parameters, $may, $code, %more) = @_;
     my ($verb, $path) = split / /, $line;
     my @name = $path =~ /\{(\w+)\}/g;
     (my $pattern = quotemeta $path) =~ s/\\\{\w+\\\}/([^\/]+)/g;
-    # A pool's name may have more than one part.
+    # A pool name can contain slashes.
     $pattern =~ s/\(\[\^\\?\/\]\+\)$/(.+)/ if $path =~ m{^/pools/};
     push @METHOD, { verb => $verb, path => $path, pattern => qr/^$pattern$/, names => \@name, parameters => $parameters, may => $may, code => $code, %more };
 }
@@ -240,7 +239,7 @@ method('DELETE /access/users/{userid}', { userid => 'userid!' }, sub {
 }, sub {
     my ($p) = @_;
     my ($id, $name, $realm) = user_name($p->{userid});
-    # As the genuine one: a user that is not there is no error, the secrets and ACL entries of tokens stay behind.
+    # As in Proxmox VE, deleting a missing user is not an error, and token secrets and ACL entries are left behind.
     locked('user.cfg', 'delete user failed', sub {
         my $cfg = cfg();
         set_password($name, $realm, undef) if $realm eq 'pve' && shadow()->{$name};
@@ -276,7 +275,7 @@ method('GET /access/users/{userid}/token/{tokenid}', { userid => 'userid!', toke
     return existing_token(cfg(), $p->{userid}, $p->{tokenid});
 });
 
-# Printed or answered once, and kept where only root reads.
+# The secret is returned once and stored in a file that only root can read.
 sub new_secret {
     my ($id) = @_;
     open(my $in, '<:raw', '/dev/urandom') or fail("no randomness: $!\n");
@@ -364,7 +363,8 @@ method('DELETE /access/users/{userid}/token/{tokenid}', { userid => 'userid!', t
             delete $secret->{"$id!$name"};
             save_tokens($secret);
         });
-        # Its ACL entries stay in the file; the next reader drops them with a warning, the next writer for good.
+        # The token's ACL entries stay in the file. The next read ignores them with a warning; the next write removes
+        # them.
         delete $cfg->{users}{$id}{tokens}{$name};
         save_users($cfg);
     });
@@ -492,7 +492,7 @@ method('PUT /access/acl', { path => 'string!', roles => 'roles!', users => 'user
     my ($p, $auth) = @_;
     param_error(map { ($_ => "either 'users', 'groups' or 'tokens' is required.") } qw(users groups tokens)) unless $p->{users} || $p->{groups} || $p->{tokens};
     my $path = normal_path($p->{path});
-    # What is known by now is asked only of those who give.
+    # The path is checked against the known paths only when granting.
     param_error(path => "invalid ACL path '$p->{path}'") if !$path || !$p->{delete} && !known_path($path);
     locked('user.cfg', 'ACL update failed', sub {
         my $cfg = cfg();
@@ -502,7 +502,7 @@ method('PUT /access/acl', { path => 'string!', roles => 'roles!', users => 'user
         for my $role (split_list($p->{roles})) {
             my $privileges = $cfg->{roles}{$role} // fail("role '$role' does not exist\n");
             if (!defined $own->{'Permissions.Modify'}) {
-                # Whoever may not hand out everything hands out what he has.
+                # A user without unrestricted permission to grant can only grant privileges that they hold.
                 for my $privilege (sort keys %$privileges) {
                     param_error(role => "Cannot $verb role '$role' - requires 'Permissions.Modify' or superset of privileges.") unless defined $own->{$privilege};
                     param_error(role => "Cannot $verb role '$role' with propagation - requires 'Permissions.Modify' or propagated superset of privileges.")
@@ -582,7 +582,7 @@ method('PUT /access/domains/{realm}', { realm => 'realm!', %domain }, needs('/ac
     return undef;
 });
 
-# Entries of second factors without what is secret in them, in the order of their kinds.
+# Returns second factor entries without their secrets, ordered by type.
 sub factors_of {
     my ($user) = @_;
     my @rows;
@@ -619,7 +619,7 @@ method('GET /access/tfa/{userid}', { userid => 'userid!' }, sub { my ($cfg, $aut
     return factors_of(tfa()->{users}{ $p->{userid} } // {});
 });
 
-# What pveum alone has.
+# Methods that exist only in pveum.
 method('DELETE pveum:tfa', { userid => 'userid!', id => 'string' }, undef, sub {
     my ($p) = @_;
     locked('priv/tfa.cfg', 'deleting TFA entries failed', sub {
@@ -789,7 +789,7 @@ method('PUT /cluster/options', \%OPTION, needs('/', 'Sys.Modify'), sub {
 
 sub methods { return @METHOD }
 
-# The method and what its path says, or nothing.
+# Returns the method and its path parameters, or nothing.
 sub method_for {
     my ($verb, $path) = @_;
     for my $method (@METHOD) {
@@ -806,7 +806,7 @@ sub parameters { my ($method) = @_; my $p = $method->{parameters}; return ref $p
 
 my %BOOLEAN = ((map { ($_ => 1) } qw(1 on yes true)), (map { ($_ => 0) } qw(0 off no false)));
 
-# Whatever does not fit, by its name; the values as they are kept.
+# Validates the parameters, reporting errors by name, and returns the normalized values.
 sub verified {
     my ($method, $given) = @_;
     my $known = parameters($method);
@@ -865,14 +865,14 @@ sub wrong_names {
     return undef;
 }
 
-# Does it, as somebody. root@pam may do everything.
+# Runs a method as the given user. root@pam has all permissions.
 sub run {
     my ($method, $given, $auth) = @_;
     if ($auth ne 'root@pam' && !$method->{world}) {
         fail("Permission check failed (user != root\@pam)\n", code => 403) unless $method->{may};
         my $quietly = $quiet;
         local $quiet = $quietly // 1;
-        # A missing parameter is the verification's affair.
+        # Missing parameters are reported by the validation.
         $method->{may}->(cfg(), $auth, $given) unless grep { !defined $given->{$_} } required($method);
     }
     return $method->{code}->(verified($method, $given), $auth);
@@ -880,7 +880,7 @@ sub run {
 
 sub required { my ($method) = @_; my $known = parameters($method); return grep { !ref $known->{$_} && $known->{$_} =~ /!$/ } keys %$known }
 
-# The same by its path, as the API has it; nothing where there is no such path.
+# Runs a method by its API path. Returns nothing if the path does not exist.
 sub call {
     my ($verb, $path, $given, $auth) = @_;
     my ($method, $from) = method_for($verb, $path);

@@ -1,7 +1,7 @@
 package HoldfastAccessCli;
 
-# pveum, and pvesh for the paths of HoldfastAccessApi: words, options, tables, messages and exit codes as the genuine
-# programs have them.
+# pveum, and pvesh for the paths of HoldfastAccessApi, with the commands, options, tables, messages and exit codes of
+# the real programs.
 
 use strict;
 use warnings;
@@ -10,8 +10,8 @@ use HoldfastAccess qw(release fail json at);
 use HoldfastAccessApi qw(method_for run newer_than);
 use JSON::PP ();
 
-# What is typed, which method that is, the parameters without a dash, those that are given anyway, and whether
-# something is printed.
+# Each entry: the command, its API method, the positional parameters, the fixed parameters, and whether it prints
+# output.
 my @COMMAND = (
     [ 'user add', 'POST /access/users', [qw(userid)] ],
     [ 'user modify', 'PUT /access/users/{userid}', [qw(userid)] ],
@@ -52,7 +52,7 @@ my %FORMAT = ('output-format' => [qw(text json json-pretty yaml)], noborder => '
 
 sub utf8_here { return ($ENV{LC_ALL} || $ENV{LC_CTYPE} || $ENV{LANG} || '') =~ /utf-?8/i }
 
-# Without a locale that knows better every byte above ASCII becomes U+FFFD, and stays that.
+# Without a UTF-8 locale, every non-ASCII byte is irreversibly replaced with U+FFFD.
 sub words { return map { my $word = $_; utf8_here() ? Encode::decode('UTF-8', $word) : Encode::decode('ascii', $word) } @_ }
 
 sub refuse {
@@ -62,7 +62,7 @@ sub refuse {
     exit($exit // 255);
 }
 
-# One word of a command, or the beginning of exactly one.
+# Matches a command word, or an unambiguous prefix of one.
 sub expanded {
     my ($word, @known) = @_;
     return $word if grep { $_ eq $word } @known;
@@ -94,7 +94,8 @@ sub types {
     return { map { ($_ => $known->{$_}) } keys %$known };
 }
 
-# ({ name => value }, [ words without a dash ]): one dash or two, any beginning that is clear, "=value" or the next word.
+# ({ name => value }, [ positional words ]). Accepts one or two dashes, unambiguous prefixes, and "=value" or a separate
+# value.
 sub options {
     my ($types, $words, $usage) = @_;
     my (%given, @plain);
@@ -127,7 +128,7 @@ sub complain {
     refuse($error) unless ref $error;
     if ($error->{errors}) {
         my $text = "$error->{code} $error->{message}\n" . join '', map { "$_: $error->{errors}{$_}\n" } sort keys %{ $error->{errors} };
-        # What the schema refuses is told from what the method refuses by the exit code since PVE 9.
+        # Since PVE 9, schema errors have a different exit code than method errors.
         refuse($text . $usage, $error->{schema} && (release())[0] >= 9 ? 2 : 255);
     }
     refuse($error->{message}, $error->{exit});
@@ -217,7 +218,7 @@ sub pveum {
     my ($typed, $line, $fixed, $set, $prints) = @$command;
     my ($method) = grep { "$_->{verb} $_->{path}" eq $line } HoldfastAccessApi::methods();
     my $types = types($method);
-    # One parameter of the API, two words on the command line.
+    # One API parameter corresponds to two words on the command line.
     $types->{tokenid} = 'tokenid!' if $typed eq 'user token permissions';
     delete $types->{delete} if $typed =~ /^acl /;
     my @missing = grep { my $name = $_; !ref $types->{$name} && $types->{$name} =~ /!$/ && !grep { $_ eq $name } @$fixed, 'password' } sort keys %$types;
@@ -250,7 +251,7 @@ sub pveum {
 
 my %VERB = (get => 'GET', create => 'POST', set => 'PUT', delete => 'DELETE');
 
-# Exit 0 when it was a path of the access API; nothing when it was none.
+# Exits with 0 for a path of the access API; returns nothing for any other path.
 sub pvesh {
     my ($verb, $path, @rest) = @_;
     my $http = $VERB{ $verb // '' } // return;

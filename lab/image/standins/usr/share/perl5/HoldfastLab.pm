@@ -1,6 +1,6 @@
 package HoldfastLab;
 
-# What the stand-ins for Proxmox's programs share. They answer from the same files as the genuine ones.
+# Shared code of the Proxmox VE stand-ins, which read the same files as the real programs.
 
 use strict;
 use warnings;
@@ -33,7 +33,7 @@ sub nodename {
     return $name;
 }
 
-# The genuine programs talk to pmxcfs first and die like this when it is gone; they hang when it hangs.
+# The real programs contact pmxcfs first. They die with this message if it is down, and hang if it hangs.
 sub ask_pmxcfs {
     return if -l '/etc/pve/local';
     print STDERR "ipcc_send_rec[$_] failed: Connection refused\n" for 1 .. 3;
@@ -70,7 +70,7 @@ sub quorate {
     return ($st[2] & 0200) ? 1 : 0;
 }
 
-# Version and build id of a package: what dpkg says, so that it can never differ from dpkg-query.
+# The version and build ID of a package, taken from dpkg so that they always match dpkg-query.
 sub pve {
     my ($package) = @_;
     my $version = `dpkg-query -W -f '\${Version}' $package`;
@@ -94,7 +94,7 @@ sub certificates {
     {
         my ($name, $path) = @$file;
         my $pem = slurp($path) // next;
-        # A file that cannot be read as a certificate is left out without a word, as the genuine one does.
+        # A file that is not a valid certificate is skipped without a warning, as in Proxmox VE.
         my $text = `openssl x509 -in $path -noout -subject -issuer -startdate -enddate -fingerprint -sha256 -nameopt compat -ext subjectAltName 2>/dev/null`;
         next if $? != 0;
         my %cert = (filename => $name, pem => $pem);
@@ -116,8 +116,8 @@ sub certificates {
     return \@found;
 }
 
-# A firewall file: { options => {...}, rules => [...], group => { name => [...] }, ipset => { name => [...] }, aliases => {...} };
-# complaints on stderr.
+# Parses a firewall file into { options => {...}, rules => [...], group => { name => [...] }, ipset => { name => [...]
+# }, aliases => {...} }. Warnings go to stderr.
 sub fw_config {
     my ($file, $known) = @_;
     my $conf = { options => {}, rules => [], group => {}, ipset => {}, aliases => {} };
@@ -136,7 +136,7 @@ sub fw_config {
             else { print STDERR "$file (line $at): can't parse option '$line'\n" }
         } elsif ($section eq 'rules' || $section eq 'group') {
             $line =~ s/\s+#.*//;
-            # A bar in front switches a rule off.
+            # A leading "|" disables a rule.
             push @{ $section eq 'rules' ? $conf->{rules} : $conf->{group}{$name} }, { line => $at, text => $line, file => $file } if $line !~ /^\|/;
         } elsif ($section eq 'ipset') {
             push @{ $conf->{ipset}{$name} }, (split ' ', $line)[0];

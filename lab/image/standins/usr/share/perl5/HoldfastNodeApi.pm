@@ -1,8 +1,8 @@
 package HoldfastNodeApi;
 
-# The API of a practice node beyond HoldfastAccessApi: version, nodes, cluster, guests as files, and tasks that are
-# written down; tickets; who it is that asks; and how pveproxy is asked and answers. On a node of its own this is behind
-# pveproxy, pvedaemon (as root) and pvesh; an embedded one has $HOLDFAST_LAB_ROOT and no daemons.
+# The API of a simulated node beyond HoldfastAccessApi: version, nodes, cluster, file-based guests, logged tasks,
+# tickets, authentication, and the HTTP handling of pveproxy. On a container node it runs behind pveproxy, pvedaemon (as
+# root) and pvesh. An embedded node sets $HOLDFAST_LAB_ROOT and has no daemons.
 
 use strict;
 use warnings;
@@ -27,7 +27,7 @@ sub node_name {
 sub member_list { return JSON::PP->new->decode(slurp(at('/etc/pve/.members')) // '{}') }
 sub version { my $version = installed('pve-manager') // '8.4.21'; return ($version, $version =~ /^9/ ? '14a22df35955d97d' : '2606ac850d46da29') }
 
-# Nothing in the place of who may: whoever is logged in.
+# A route without a permission check is open to every authenticated user.
 sub route { my ($verb, $pattern, $may, $code) = @_; push @ROUTE, [ $verb, qr/^$pattern$/, $may, $code ] }
 
 sub needs {
@@ -125,7 +125,7 @@ route('GET', "$NODE/(qemu|lxc)", undef, sub {
         grep { $_->{node} eq $node && $_->{type} eq $type && check($cfg, $auth, "/vms/$_->{vmid}", ['VM.Audit'], 1) } guests() ];
 });
 
-# A backup of each guest, some hours old, on the backup server alone.
+# Each guest has one backup, a few hours old, only on the backup server.
 route('GET', "$NODE/storage/([^/]+)/content", undef, sub {
     my (undef, undef, undef, undef, $storage) = @_;
     return [ map { { content => 'backup', ctime => time() - 20_000, size => 4096, subtype => $_->{type}, vmid => $_->{vmid}, volid => "$storage:backup/$_->{vmid}" } } $storage eq 'backups' ? guests() : () ];
@@ -176,7 +176,7 @@ route('GET', "$NODE/tasks", undef, sub {
 sub note {
     my ($as, $level, $text) = @_;
     if (root() ne '') {
-        # The journal of the machine underneath is nobody's here.
+        # An embedded node must not write to the host's journal.
         open(my $journal, '>>', at('/state/journal')) or return;
         print $journal "$as\[$$]: $text\n";
         return;
@@ -186,7 +186,8 @@ sub note {
     Sys::Syslog::closelog();
 }
 
-# A guest is a file: nothing starts, but the task is in the journal, in its own log and in the index of those that ended.
+# Guests are only files, so nothing starts. The task is written to the journal, its own log and the index of finished
+# tasks.
 sub task {
     my ($node, $type, $id, $auth) = @_;
     my ($start, $logs) = (time, at('/var/log/pve/tasks'));
@@ -206,7 +207,7 @@ sub task {
 
 # --- tickets
 
-# A ticket is signed by the cluster, so every member takes it; two hours.
+# A ticket is signed by the cluster, so every member accepts it. It is valid for two hours.
 sub secret {
     my $key = slurp(at('/etc/pve/priv/authkey.key'));
     return $key if defined $key && $key ne '';
@@ -253,7 +254,7 @@ sub log_in {
         my ($known, $name, $realm) = user_name($id);
         fail("value '$id' does not look like a valid user name\n") unless $known;
         enabled_user(cfg(), $id);
-        # A valid ticket in the place of the password makes a new one.
+        # A valid ticket can be passed as the password to renew it.
         fail($realm eq 'pam' ? "Authentication failure\n" : "invalid credentials\n")
             unless password_right($name, $realm, $p->{password} // '') || (ticket_user($p->{password} // '') // '') eq $id;
         1;
@@ -283,7 +284,7 @@ sub capabilities {
 
 # --- calls
 
-# (1, data), or nothing where there is no such path.
+# Returns (1, data), or nothing if the path does not exist.
 sub call {
     my ($verb, $path, $given, $auth) = @_;
     my @done = HoldfastAccessApi::call($verb, $path, $given, $auth);
@@ -292,7 +293,7 @@ sub call {
         my ($wanted, $pattern, $may, $code) = @$route;
         next unless $wanted eq $verb;
         my @part = $path =~ $pattern or next;
-        # A pattern without groups matches as a 1.
+        # A successful match without groups returns 1.
         @part = () unless $#+;
         $part[0] = node_name() if @part && $part[0] eq 'localhost';
         my $cfg = cfg();
@@ -302,7 +303,8 @@ sub call {
     return ();
 }
 
-# What one request comes to: { status, reason, user, body, log }. A token's failure is logged by whom it was shown to.
+# Handles a request and returns { status, reason, user, body, log }. A token failure is logged by the daemon that
+# received it.
 sub served {
     my ($q) = @_;
     $HoldfastAccessApi::quiet = 1;
@@ -339,7 +341,7 @@ sub served {
     return { status => 200, reason => 'OK', user => $answer{user}, body => json_line({ data => $answer{data} }) };
 }
 
-# --- HTTP, as pveproxy speaks it
+# --- HTTP, as implemented by pveproxy
 
 sub respond {
     my ($to, $status, $type, $body) = @_;
@@ -348,10 +350,10 @@ sub respond {
 }
 
 sub plain { my ($text) = @_; $text =~ s/%([0-9A-Fa-f]{2})/chr hex $1/ge; return Encode::decode('UTF-8', $text) }
-# Only in a form does a plus sign stand for a blank.
+# A plus sign means a space only in form data.
 sub form { my ($text) = @_; $text =~ tr/+/ /; return map { /^([^=]+)=(.*)$/s ? (plain($1) => plain($2)) : () } split /&/, $text }
 
-# What came, as far as the API needs it: the request line, who asks, and the parameters.
+# Parses the parts of a request that the API needs: the request line, the credentials and the parameters.
 sub request {
     my ($from) = @_;
     my $line = <$from> // return;
@@ -378,15 +380,15 @@ sub request {
     return \%q;
 }
 
-# The file of a practice node that shortens what a refusal takes.
+# Delays a rejection. A file on the simulated node can shorten the delay.
 sub refusal { select(undef, undef, undef, slurp(at('/etc/holdfast-lab/refusal-delay')) // 3) }
 
-# One request of pveproxy's: read, asked about, answered, and written into the access log.
+# Handles one pveproxy request: reads it, dispatches it, responds, and writes the access log.
 sub answer {
     my ($from, $to, $peer, $name, $ask) = @_;
     my $q = request($from) // return;
     my ($status, $type, $body, $user) = ('200 OK', 'application/json;charset=UTF-8', '', undef);
-    # -e hangs when /etc/pve hangs, and so does the genuine one.
+    # -e hangs when /etc/pve hangs, like the real pveproxy.
     if (!-e at('/etc/pve/local')) {
         ($status, $type) = ('500 Internal Server Error', 'text/plain');
         select(undef, undef, undef, 3);
@@ -404,7 +406,7 @@ sub answer {
             refusal() if $said->{status} == 401;
         }
     } else {
-        ($type, $body) = ('text/html; charset=UTF-8', "<html><title>practice node</title></html>\n");
+        ($type, $body) = ('text/html; charset=UTF-8', "<html><title>simulated node</title></html>\n");
     }
     respond($to, $status, $type, $body);
     if (open(my $log, '>>', at('/var/log/pveproxy/access.log'))) {
@@ -415,7 +417,7 @@ sub answer {
 
 sub json_line { return JSON::PP->new->canonical->utf8->encode($_[0]) }
 
-# Lines about tokens that were refused came with these versions.
+# Whether this version logs rejected tokens.
 sub tells_of_tokens {
     my ($version) = version();
     my @have = $version =~ /^(\d+)\.(\d+)\.(\d+)/ or return 0;

@@ -1,6 +1,6 @@
 package PVE::AccessControl;
 
-# Stand-in for the function with which root makes an API ticket without a password.
+# Stand-in for the function that lets root create an API ticket without a password.
 
 use strict;
 use warnings;

@@ -18,16 +18,16 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Collects users, tokens, groups, pools, roles and rights, and writes the files that Proxmox VE would have written of
- * them: {@code user.cfg} in its order and percent-encoding, {@code priv/token.cfg}, {@code priv/shadow.cfg},
- * {@code priv/tfa.cfg}, and the lines of pveproxy's access log. Every secret contains {@link #SECRET}.
+ * Collects users, tokens, groups, pools, roles and ACL entries, and renders the files that Proxmox VE would write for
+ * them: {@code user.cfg} with its ordering and percent-encoding, {@code priv/token.cfg}, {@code priv/shadow.cfg},
+ * {@code priv/tfa.cfg}, and pveproxy's access log. Every secret contains {@link #SECRET}.
  */
 final class AccessFiles {
 
-    /** In every planted secret, so that a test can look for it wherever it must not be. */
+    /** The marker in every planted secret, so that tests can search for leaks. */
     static final String SECRET = "PLANTED-SECRET";
 
-    /** As pveproxy writes it: the month is a number. */
+    /** The timestamp format of pveproxy, with a numeric month. */
     private static final DateTimeFormatter LOGGED =
             DateTimeFormatter.ofPattern("dd/MM/uuuu:HH:mm:ss xx").withZone(ZoneOffset.UTC);
 
@@ -45,7 +45,7 @@ final class AccessFiles {
     private final SortedMap<String, SortedSet<String>> groups = new TreeMap<>();
     private final SortedMap<String, Pool> pools = new TreeMap<>();
     private final SortedMap<String, String> roles = new TreeMap<>();
-    /** By path, then by subject: the roles. All of them propagate. */
+    /** Roles by path and subject. All entries propagate. */
     private final Map<String, SortedMap<String, SortedSet<String>>> rights = new HashMap<>();
 
     private final SortedMap<String, String> factors = new TreeMap<>();
@@ -63,7 +63,7 @@ final class AccessFiles {
         return users.containsKey(id);
     }
 
-    /** A token with its secret. */
+    /** Adds a token and its secret. */
     void token(String user, String name, long expires, boolean separated, String comment) {
         tokenWithoutSecret(user, name, expires, separated, comment);
         secret(user + "!" + name);
@@ -93,7 +93,7 @@ final class AccessFiles {
         roles.put(id, Arrays.stream(privileges).sorted().collect(Collectors.joining(",")));
     }
 
-    /** A right that goes on further down, for one role and whoever is named. */
+    /** Grants a role to the subjects, with propagation. */
     void right(String path, String role, String... subjects) {
         SortedMap<String, SortedSet<String>> here = rights.computeIfAbsent(path, key -> new TreeMap<>());
         for (String subject : subjects) {
@@ -101,12 +101,12 @@ final class AccessFiles {
         }
     }
 
-    /** A user's second factors, as an object of {@code tfa.cfg}. */
+    /** Sets a user's second factors, given as a JSON object of {@code tfa.cfg}. */
     void factors(String user, String json) {
         factors.put(user, json);
     }
 
-    /** The entry of a TOTP application, with a planted seed. */
+    /** Returns a TOTP entry with a planted seed. */
     static String totp(String user, long created, boolean enabled) {
         return "{\"id\":\"%s\",\"description\":\"phone\",\"created\":%d%s,\"entry\":\"otpauth://totp/%s?secret=%s-totp-%s&issuer=practice\"}"
                 .formatted(
@@ -118,7 +118,7 @@ final class AccessFiles {
                         user.replaceAll("[^a-z0-9]+", "-"));
     }
 
-    /** Recovery keys, of which so many are left. */
+    /** Returns a recovery key entry with {@code left} unused keys. */
     static String recovery(String user, long created, int left) {
         List<String> keys = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
@@ -132,7 +132,7 @@ final class AccessFiles {
         return "%08x-0000-4000-8000-%012x".formatted(user.hashCode(), user.length());
     }
 
-    /** A line of pveproxy's access log; {@code -} where nobody was known. */
+    /** Adds a line to pveproxy's access log. The user is {@code -} for an unauthenticated request. */
     void logged(Instant at, String address, String who, String request, int status, String length) {
         log.add(new Logged(
                 at,
@@ -184,7 +184,7 @@ final class AccessFiles {
         return text.toString();
     }
 
-    /** One line for all who have the same roles on a path. */
+    /** Groups the subjects that have the same roles on a path, one group per ACL line. */
     private SortedMap<String, SortedSet<String>> lines(String path) {
         SortedMap<String, SortedSet<String>> byRoles = new TreeMap<>();
         rights.getOrDefault(path, new TreeMap<>())
@@ -193,12 +193,12 @@ final class AccessFiles {
         return byRoles;
     }
 
-    /** Sorts as a walk over the tree of paths goes: a path before what is below it, neighbours by name. */
+    /** Returns a sort key for depth-first order: parents before children, siblings by name. */
     private static String walked(String path) {
         return path.equals("/") ? "" : path.replace('/', '\0');
     }
 
-    /** As Proxmox VE keeps free text: UTF-8, with a percent sign and two digits for colons and what is not ASCII. */
+    /** Encodes free text as Proxmox VE does: UTF-8, with colons and non-ASCII bytes percent-encoded. */
     static String encoded(String text) {
         StringBuilder out = new StringBuilder();
         for (byte one : text.getBytes(UTF_8)) {
@@ -217,7 +217,7 @@ final class AccessFiles {
                 .collect(Collectors.joining());
     }
 
-    /** Only users of realm pve have a password here, and only those that somebody logs in as. */
+    /** Only interactive users of the pve realm have a password in this file. */
     String shadowCfg() {
         return users.keySet().stream()
                 .filter(id -> id.endsWith("@pve") && !id.startsWith("svc-"))

@@ -9,24 +9,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A small cluster in which nobody has reason to complain: two administrators with a second factor and recovery keys, a
- * group of operators with rights on a pool, realms that ask for a second factor, and one separated token that says whose
- * it is, what for and since when, and ends in sixty days.
+ * The access configuration of a small, compliant cluster: two administrators with a second factor and recovery keys, an
+ * operator group with permissions on a pool, realms that require TFA, and one privilege-separated token that records
+ * its owner, purpose and creation date and expires in 60 days.
  */
 public final class HealthyAccess {
 
-    /** The second administrator, beside {@code root@pam}. */
+    /** The administrator other than {@code root@pam}. */
     public static final String ADMINISTRATOR = "anna.admin@pve";
 
-    /** The one token. */
+    /** The only API token. */
     public static final String TOKEN = "monitoring@pve!metrics";
 
     private HealthyAccess() {}
 
     /**
-     * The files by their paths on a node: what a cluster shares below {@code /etc/pve}, and a node's own access log.
+     * Returns the files by path: the shared files under {@code /etc/pve} and the node's access log.
      *
-     * @param now when the node starts
+     * @param now the start time of the node
      */
     public static SortedMap<String, String> files(Instant now) {
         AccessFiles files = new AccessFiles();

@@ -1,4 +1,4 @@
-/** Who may do what on practice nodes, embedded and real: files of {@code /etc/pve}, healthy and full of faults. */
+/** Compliant and faulty access configurations ({@code /etc/pve} files) for embedded and container nodes. */
 @NullMarked
 package holdfast.lab.access;
 

@@ -22,7 +22,7 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A cluster's CA, with the names that Proxmox gives them. */
+/** A cluster CA that uses the same distinguished names as Proxmox VE. */
 public final class Authority {
 
     private static final Duration BACKDATED = Duration.ofDays(1);
@@ -31,18 +31,22 @@ public final class Authority {
     private final X500Name name;
     private final String pem;
 
-    /** @param unit the random part of the CA's name */
+    /**
+     * Creates a CA.
+     *
+     * @param unit the random part of the CA's name
+     */
     public Authority(String unit) {
         name = new X500Name("CN=Proxmox Virtual Environment,OU=" + unit + ",O=PVE Cluster Manager CA");
         pem = sign(name, key, Instant.now().plus(Duration.ofDays(3650)));
     }
 
-    /** The CA's own certificate. */
+    /** Returns the CA certificate. */
     public String pem() {
         return pem;
     }
 
-    /** A node's certificate, PEM, that ends after {@code left}, for the names and the address that it has here. */
+    /** Issues a PEM certificate for the node's names and address that expires after {@code left}. */
     public String issue(String node, Duration left) {
         return sign(
                 new X500Name("OU=PVE Cluster Node,O=Proxmox Virtual Environment,CN=" + node),
@@ -54,10 +58,10 @@ public final class Authority {
                 new GeneralName(GeneralName.iPAddress, PracticeCluster.address(node)));
     }
 
-    /** A certificate with its private key, for a server on this machine. */
+    /** A certificate and its private key, for a local server. */
     record Identity(String certificate, PrivateKey key) {}
 
-    /** A node's certificate for its name and for loopback, with the key. */
+    /** Issues a certificate and key for the node's name and the loopback address. */
     Identity identity(String node, Duration left) {
         KeyPair own = newKey();
         GeneralName[] names = {
@@ -95,7 +99,7 @@ public final class Authority {
                     + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der)
                     + "\n-----END CERTIFICATE-----\n";
         } catch (OperatorCreationException | IOException e) {
-            throw new IllegalStateException("a practice certificate could not be made", e);
+            throw new IllegalStateException("failed to create a certificate for a simulated node", e);
         }
     }
 
@@ -105,7 +109,7 @@ public final class Authority {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has P-256", e);
+            throw new IllegalStateException("this JDK does not support the P-256 curve", e);
         }
     }
 }

@@ -14,21 +14,21 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What corosync knows on each member of one embedded cluster: it works out who sees whom and who has how many votes,
- * and writes down what each member's programs say about it, in the words of corosync 3.1.7 and corosync-qdevice 3.0.3.
+ * Simulates corosync for an embedded cluster. Computes membership and votes, and writes the output of each member's
+ * tools in the format of corosync 3.1.7 and corosync-qdevice 3.0.3.
  */
 final class Corosync {
 
     private static final String DEVICE_HOST = "192.0.2.20";
 
-    /** How a member stands with the QDevice. */
+    /** The state of a member's connection to the QDevice. */
     private enum Device {
         CONNECTED,
         CUT_OFF,
         STOPPED
     }
 
-    /** A link that is gone for a member, to one other member or to all. */
+    /** A link that is down between a member and one or all of its peers. */
     private record Cut(int link, int member, Optional<Integer> other) {
         boolean hits(int candidate, int from, int to) {
             return candidate == link && (hits(from, to) || hits(to, from));
@@ -50,7 +50,7 @@ final class Corosync {
     private final Set<Integer> oldConfiguration = new HashSet<>();
     private final Set<Integer> oldFile = new HashSet<>();
 
-    /** Who was removed from the cluster and runs on, with the version of the configuration that still lists it. */
+    /** Removed members that are still running, with the last configuration version that lists them. */
     private final Map<Integer, Integer> removed = new HashMap<>();
 
     private List<String> options = List.of();
@@ -135,7 +135,7 @@ final class Corosync {
     }
 
     void lowerExpected(PracticeNode node, int count) {
-        // Corosync tells it to all members that it sees.
+        // Corosync propagates the value to all members of the partition.
         partitionOf(id(node)).forEach(member -> expected.put(member, count));
         tell();
     }
@@ -191,7 +191,7 @@ final class Corosync {
         return ids;
     }
 
-    /** The members that a node's own configuration lists. */
+    /** Returns the members listed in a node's own configuration. */
     private List<Integer> listed(int viewer) {
         int since = removed.getOrDefault(viewer, version);
         return ids().stream()
@@ -203,7 +203,7 @@ final class Corosync {
         return votes.getOrDefault(id, 1);
     }
 
-    /** A QDevice has one vote with ffsplit and one less than there are members with lms, as Proxmox sets it up. */
+    /** As configured by Proxmox VE, a QDevice has one vote with ffsplit and N-1 votes with lms. */
     private int deviceVotes() {
         return algorithm.map(name -> name.equals("lms") ? nodes.size() - 1 : 1).orElse(0);
     }
@@ -244,7 +244,7 @@ final class Corosync {
         return found;
     }
 
-    /** The larger part gets the QDevice's votes; of two that are as large the one with the lowest node. */
+    /** The largest partition gets the QDevice's votes. On a tie, the partition with the lowest node ID wins. */
     private boolean deviceVotesFor(int id) {
         if (!connectedToDevice(id)) {
             return false;
@@ -266,11 +266,11 @@ final class Corosync {
         return device.getOrDefault(id, Device.CONNECTED);
     }
 
-    /** Writes everything anew on every member. */
+    /** Rewrites all state files on every member. */
     void tell() {
         List<NavigableSet<Integer>> now = ids().stream().map(this::partitionOf).toList();
         if (!now.equals(before)) {
-            // A ring's number goes up in steps of four.
+            // The ring sequence number increases in steps of four.
             sequence += 4;
             before = now;
         }
@@ -358,7 +358,7 @@ final class Corosync {
         return options.stream().anyMatch(line -> line.matches(name + ":\\s*1"));
     }
 
-    /** A count of votes, and what corosync-quorumtool says of it. */
+    /** A vote count and the corresponding corosync-quorumtool output. */
     private record Count(boolean quorate, String text) {}
 
     private Count count(int id) {
@@ -459,7 +459,7 @@ final class Corosync {
         return text.toString();
     }
 
-    /** The keys in the order in which corosync-cmapctl lists them. */
+    /** Lists the keys in the same order as corosync-cmapctl. */
     private String map(int id) {
         NavigableSet<Integer> members = partitionOf(id);
         TreeSet<String> keys = new TreeSet<>();

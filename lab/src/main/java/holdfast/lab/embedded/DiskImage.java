@@ -9,7 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 
-/** Images of disks, of which only the sectors are kept that hold something: their size, then a place and its bytes on each line. */
+/**
+ * Sparse disk images that store only non-empty sectors. The first line is the size; every other line is an offset and
+ * its bytes.
+ */
 final class DiskImage {
 
     private DiskImage() {}
@@ -18,7 +21,7 @@ final class DiskImage {
         try (InputStream in = DiskImage.class.getResourceAsStream(resource);
                 RandomAccessFile image = new RandomAccessFile(path.toFile(), "rw")) {
             if (in == null) {
-                throw new IllegalStateException(resource + " is not in the jar");
+                throw new IllegalStateException(resource + " is missing from the jar");
             }
             BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.US_ASCII));
             image.setLength(Long.parseLong(lines.readLine()));

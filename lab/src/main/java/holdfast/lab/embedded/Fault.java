@@ -2,58 +2,58 @@ package holdfast.lab.embedded;
 
 import java.time.Duration;
 
-/** What an embedded node does wrong on the way, beside what its files say. */
+/** A connection or command fault of an embedded node, independent of the contents of its files. */
 public sealed interface Fault {
 
-    /** Connections are taken and nothing is said, as by a machine that has run out of memory. */
+    /** Connections are accepted but get no response, as on a machine that is out of memory. */
     record Silent() implements Fault {}
 
-    /** Connections are taken and closed again before a word, as with too many {@code MaxStartups}. */
+    /** Connections are accepted and closed before the banner, as when {@code MaxStartups} is exceeded. */
     record HangUp() implements Fault {}
 
-    /** Something else than an SSH server answers. */
+    /** The server on the port is not an SSH server. */
     record OtherProtocol() implements Fault {}
 
-    /** Another host key than {@link PracticeNode#hostKey} is shown, as after an installation anew. */
+    /** The node presents a key other than {@link PracticeNode#hostKey}, as after a reinstallation. */
     record OtherHostKey() implements Fault {}
 
-    /** Login never ends, as with a hung {@code /etc/pve}. */
+    /** Authentication never completes, as with a hung {@code /etc/pve}. */
     record HangInAuthentication() implements Fault {}
 
-    /** Each login takes two seconds more, as over a long line. */
+    /** Each login takes two seconds longer, as on a slow link. */
     record SlowLogin() implements Fault {}
 
-    /** Nobody is let in any more; who is in stays in. */
+    /** New logins are rejected; existing sessions continue. */
     record RefuseLogins() implements Fault {}
 
-    /** The command starts and nothing comes back. */
+    /** The command starts but never responds. */
     record HangInCommand() implements Fault {}
 
-    /** The connection breaks after so many bytes of output; what runs on the node goes on. */
+    /** The connection drops after this many bytes of output; the command keeps running on the node. */
     record DropAfter(int bytes) implements Fault {}
 
-    /** Every login and every command is cut off before it begins; what runs on the node goes on. */
+    /** Every login and command is disconnected before it starts; running processes on the node continue. */
     record CutOff() implements Fault {}
 
-    /** Bytes around the command's output, as a chatty login shell prints them. */
+    /** Extra bytes before and after the command's output, as printed by a noisy login shell. */
     record Noise(byte[] before, byte[] after) implements Fault {}
 
-    /** The command prints without end. */
+    /** The command produces endless output. */
     record Endless() implements Fault {}
 
-    /** The command's output comes byte by byte, each so much later than the one before. */
+    /** The command's output arrives one byte at a time, with this delay between bytes. */
     record Trickle(Duration each) implements Fault {}
 
-    /** The command waits before it starts. */
+    /** The command starts after a delay. */
     record Slow(Duration delay) implements Fault {}
 
     /** The command's exit status is replaced. */
     record ExitStatus(int status) implements Fault {}
 
     /**
-     * Another fault, only while a file is there: how something goes wrong in the middle of a change.
+     * Applies another fault only while a file exists, to simulate a failure in the middle of a change.
      *
-     * @param file its path on the node; {@code *} stands for any part of one name
+     * @param file the path on the node; {@code *} matches any part of one name
      */
     record While(String file, Fault fault) implements Fault {}
 }

@@ -6,17 +6,17 @@ import java.time.Instant;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** What a hardened, healthy node of Proxmox VE 8.4 says, after output captured from genuine ones. */
+/** The files and command output of a hardened, healthy Proxmox VE 8.4 node, based on captures from real nodes. */
 final class Healthy {
 
     private Healthy() {}
 
     /**
-     * A cluster, or a node that stands alone.
+     * A cluster or a standalone node.
      *
-     * @param cluster its name
-     * @param prefix what its nodes' names begin with, before their numbers
-     * @param size how many nodes it has
+     * @param cluster the cluster name
+     * @param prefix the part of the node names before the number
+     * @param size the number of nodes
      */
     record Group(String cluster, String prefix, int size) {
         String node(int number) {
@@ -24,7 +24,7 @@ final class Healthy {
         }
     }
 
-    /** Fills a node with the files and answers of member {@code number} of a group. */
+    /** Populates a node with the files and command output of member {@code number} of a group. */
     static void furnish(PracticeNode node, int number, Group group, Authority authority, Instant started) {
         String name = node.name();
         int size = group.size();
@@ -88,7 +88,7 @@ final class Healthy {
                         "/proc/net/unix",
                         "Num       RefCount Protocol Flags    Type St Inode Path\n0000000000000000: 00000002 00000000 00010000 0001 01 21001 /run/watchdog-mux.sock\n")
                 .file("/proc/uptime", "100000.00 190000.00\n")
-                // A guest that runs, with a firewall of its own, on a bridge for guests.
+                // A running guest with its own firewall, on a guest bridge.
                 .file("/sys/class/net/vmbr1/bridge/vlan_filtering", "0\n")
                 .file("/sys/class/net/fwbr100i0/bridge/vlan_filtering", "0\n")
                 .file("/sys/class/net/tap100i0/ifindex", "10\n")
@@ -96,7 +96,7 @@ final class Healthy {
                 .link("/sys/class/net/tap100i0/master", "../fwbr100i0")
                 .link("/sys/class/net/fwpr100p0/master", "../vmbr1")
                 .file("/sys/block/sda/size", "201326592\n")
-                // It starts by GRUB.
+                // The node boots with GRUB.
                 .file("/boot/vmlinuz-6.8.12-11-pve", "kernel\n")
                 .file("/boot/initrd.img-6.8.12-11-pve", "initrd\n")
                 .file("/boot/grub/grub.cfg", """
@@ -119,7 +119,7 @@ final class Healthy {
                                 /32 host LOCAL
                         """.formatted(10 + number))
                 .file("/proc/sys/kernel/random/boot_id", "6fd1c1a4-0a44-4f7e-9d2e-5f5f4c0f1e2d\n")
-                // The node's own network, 192.0.2.0/24, in the byte order of the machine.
+                // The node's network, 192.0.2.0/24, in host byte order.
                 .file("/proc/net/route", """
                         Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\tMTU\tWindow\tIRTT
                         vmbr0\t00000000\t010200C0\t0003\t0\t0\t0\t00000000\t0\t0\t0
@@ -166,7 +166,7 @@ final class Healthy {
         }
         for (int other = 1; other <= size; other++) {
             if (other != number) {
-                // Only read to be pinned, which the stand-in of openssl does not check.
+                // Only read for pinning, which the openssl stand-in does not check.
                 node.file("/etc/pve/nodes/%s/pve-ssl.pem".formatted(group.node(other)), certificate);
             }
         }
@@ -174,7 +174,7 @@ final class Healthy {
         HealthyAccess.files(started).forEach(node::file);
     }
 
-    /** What lies in the shared folder of the cluster: guests, what watches over them, and the members' pinned host keys. */
+    /** Writes the contents of the cluster file system: guests, HA state, and the members' pinned host keys. */
     private static void share(PracticeNode node, Group group, long now) {
         StringBuilder guests = new StringBuilder();
         StringBuilder online = new StringBuilder();

@@ -11,10 +11,10 @@ import java.util.function.UnaryOperator;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** What a command is sent: lines of text, and behind them, where its command line asks for gzip, a compressed script. */
+/** The standard input of a command: lines of text, followed by a compressed script if the command line uses gzip. */
 public final class Input {
 
-    /** A line's end, and how gzip begins (RFC 1952); no text in UTF-8 has these bytes. */
+    /** A newline followed by the gzip magic number (RFC 1952). This sequence cannot occur in UTF-8 text. */
     private static final String MAGIC = "\n\u001f\u008b";
 
     private final byte[] lines;
@@ -32,13 +32,13 @@ public final class Input {
         }
     }
 
-    /** All of it, unpacked; as Latin-1, a character for each byte. */
+    /** Returns the entire input, decompressed and decoded as Latin-1 (one character per byte). */
     public String text() {
         return new String(lines, StandardCharsets.ISO_8859_1)
                 + new String(script.orElse(new byte[0]), StandardCharsets.ISO_8859_1);
     }
 
-    /** Writes it with another text, compressed as it came: the node's own gzip has to unpack it. */
+    /** Writes the transformed input. The script is compressed again, because the node's gzip decompresses it. */
     void write(UnaryOperator<String> change, OutputStream to) throws IOException {
         to.write(changed(lines, change));
         if (script.isPresent()) {

@@ -11,8 +11,8 @@ import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.session.SessionListener;
 
 /**
- * What a practice node offers in a key exchange: what a hardened OpenSSH does, and the message authentication codes of {@code
- * /state/weak-macs} until a drop-in takes them out.
+ * The algorithms that a simulated node offers in a key exchange: those of a hardened OpenSSH, plus the MACs in
+ * {@code /state/weak-macs} until a drop-in removes them.
  */
 record Offer(Tree tree) implements SessionListener {
 

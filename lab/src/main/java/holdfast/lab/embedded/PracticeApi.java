@@ -22,8 +22,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
 
 /**
- * The API of one embedded node, on a port of loopback with TLS: each connection is one request, which the programs of the
- * real practice nodes answer, from this node's files. A node whose pveproxy does not run hangs up.
+ * The API of an embedded node, served over TLS on a loopback port. Each connection carries one request, which the
+ * stand-ins of the container nodes handle using this node's files. If pveproxy is not running, the connection is
+ * closed.
  */
 final class PracticeApi implements AutoCloseable {
 
@@ -39,7 +40,7 @@ final class PracticeApi implements AutoCloseable {
     }
 
     static PracticeApi start(Tree tree, Authority.Identity identity) throws IOException {
-        // Whatever is missing is said now, and not to somebody who asks.
+        // Fail now if perl is missing, instead of on the first request.
         tree.perl();
         SSLServerSocket socket = (SSLServerSocket)
                 context(identity).getServerSocketFactory().createServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -74,7 +75,7 @@ final class PracticeApi implements AutoCloseable {
                 Socket client = socket.accept();
                 Thread.ofPlatform().daemon().name("practice-api-request").start(() -> serve(client));
             } catch (IOException e) {
-                // Closed, or one client less.
+                // The server socket was closed, or a single connection failed.
             }
         }
     }
@@ -102,11 +103,11 @@ final class PracticeApi implements AutoCloseable {
                 process.destroyForcibly();
             }
         } catch (IOException e) {
-            // The client is gone.
+            // The client disconnected.
         }
     }
 
-    /** What the client says, as it comes; it knows by itself where its request ends. */
+    /** Forwards the client's bytes as they arrive. The handler detects the end of the request. */
     private static void pass(Socket client, Process process) {
         try (OutputStream in = process.getOutputStream()) {
             byte[] buffer = new byte[8192];
@@ -116,7 +117,7 @@ final class PracticeApi implements AutoCloseable {
                 in.flush();
             }
         } catch (IOException e) {
-            // Answered, or gone.
+            // The response is complete, or the client disconnected.
         }
     }
 

@@ -27,8 +27,8 @@ import org.apache.sshd.common.config.keys.writer.openssh.OpenSSHKeyEncryptionCon
 import org.apache.sshd.common.config.keys.writer.openssh.OpenSSHKeyPairResourceWriter;
 
 /**
- * Embedded nodes that answer as one healthy cluster, until a caller puts faults into them; with the key,
- * known_hosts, ssh configuration and inventory that a client needs.
+ * Embedded nodes that act as a healthy cluster until the caller injects faults. Includes the key, known_hosts file, SSH
+ * configuration and inventory that a client needs.
  */
 public final class PracticeCluster implements AutoCloseable {
 
@@ -46,19 +46,19 @@ public final class PracticeCluster implements AutoCloseable {
     }
 
     /**
-     * Starts {@code size} healthy nodes, {@code pve1} and so on.
+     * Starts {@code size} healthy nodes, named {@code pve1}, {@code pve2} and so on.
      *
-     * @param size 1 to 32; one node is standalone
+     * @param size 1 to 32; a single node is standalone
      */
     public static PracticeCluster start(int size) throws IOException {
         return start(List.of(new Healthy.Group("practice", "pve", size)));
     }
 
     /**
-     * Starts several healthy clusters side by side, each with its own CA.
+     * Starts several healthy clusters, each with its own CA.
      *
-     * @param sizes how many nodes each has, 1 to 99; one is standalone. The third node of the second cluster,
-     *     {@code practice2}, is {@code c2n3}
+     * @param sizes the number of nodes in each cluster, 1 to 99; a single node is standalone. The third node of the
+     *     second cluster, {@code practice2}, is named {@code c2n3}
      */
     public static PracticeCluster fleet(int... sizes) throws IOException {
         List<Healthy.Group> groups = new ArrayList<>();
@@ -87,14 +87,14 @@ public final class PracticeCluster implements AutoCloseable {
                 Healthy.furnish(node, i, group, authority, started);
             }
             for (PracticeNode node : members) {
-                // The folder that members share, as far as anything here writes to it.
+                // Lets the stand-ins replicate their writes to the cluster file system.
                 node.file(
                         "/state/peers",
                         members.stream()
                                 .filter(other -> other != node)
                                 .map(other -> other.root() + "\n")
                                 .collect(Collectors.joining()));
-                // What Proxmox VE pins. The genuine one pins an RSA key, which takes too long to make for a fleet.
+                // Pinned host keys. Proxmox VE pins RSA keys, which are too slow to generate for a fleet.
                 if (members.size() > 1) {
                     members.forEach(other -> node.file(
                             "/etc/pve/nodes/" + other.name() + "/ssh_known_hosts",
@@ -115,7 +115,7 @@ public final class PracticeCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** As systemd makes one: a random UUID without its dashes. */
+    /** Returns an ID in systemd's format: a random UUID without dashes. */
     private static String newMachineId() {
         return UUID.randomUUID().toString().replace("-", "");
     }
@@ -134,7 +134,7 @@ public final class PracticeCluster implements AutoCloseable {
         }
     }
 
-    /** Short, since people type it. */
+    /** Creates a directory with a short name, because users type it. */
     private static Path newDirectory() throws IOException {
         Path parent = Path.of(System.getProperty("java.io.tmpdir"));
         for (int attempt = 0; attempt < 100; attempt++) {
@@ -144,10 +144,10 @@ public final class PracticeCluster implements AutoCloseable {
                 return Files.createDirectory(
                         candidate, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             } catch (FileAlreadyExistsException e) {
-                // Somebody else's: try another name.
+                // The name is taken: try another one.
             }
         }
-        throw new IOException("no free directory name below " + parent);
+        throw new IOException("cannot find an unused directory name in " + parent);
     }
 
     public List<PracticeNode> nodes() {
@@ -158,7 +158,7 @@ public final class PracticeCluster implements AutoCloseable {
         return nodes.get(number - 1);
     }
 
-    /** A certificate of the CA of this node's cluster, or of the first one for a node that is gone. */
+    /** Issues a certificate from the CA of the node's cluster, or of the first cluster for an unknown node. */
     public String certificate(String node, Duration left) {
         return authorities
                 .getOrDefault(node, Objects.requireNonNull(authorities.get(node(1).name())))
@@ -166,9 +166,9 @@ public final class PracticeCluster implements AutoCloseable {
     }
 
     /**
-     * Lets a node serve Proxmox VE's API on loopback, with TLS and a certificate of the cluster's CA for the node's name and
-     * for 127.0.0.1: tokens, tickets, permissions, tasks and the access log as on a practice node of its own. It needs this
-     * machine's perl.
+     * Starts the Proxmox VE API of a node on loopback, with a TLS certificate from the cluster CA for the node's name
+     * and 127.0.0.1. Tokens, tickets, permissions, tasks and the access log work as on a container node. Requires perl
+     * on this machine.
      *
      * @return the port
      */
@@ -177,27 +177,27 @@ public final class PracticeCluster implements AutoCloseable {
         return node.serveApi(authority.identity(node.name(), Duration.ofDays(700)));
     }
 
-    /** The inventory that names the nodes, and nobody to log in as. */
+    /** Returns the inventory file, which lists the nodes but no login user. */
     public Path inventory() {
         return directory.resolve("inventory.yml");
     }
 
-    /** The ssh configuration with the key and the known hosts; it logs in as root, {@code -u} as somebody else. */
+    /** Returns the SSH configuration with the key and known hosts. The user is root unless {@code -u} overrides it. */
     public Path sshConfig() {
         return directory.resolve("ssh_config");
     }
 
-    /** Where the client's files are; removed on close. */
+    /** Returns the directory of the client files, which is removed on close. */
     public Path directory() {
         return directory;
     }
 
-    /** As the node names end with it. */
+    /** Returns the number at the end of a node name. */
     private static int number(String node) {
         return Integer.parseInt(node.replaceFirst(".*\\D", ""));
     }
 
-    /** The address that the members know a node under. */
+    /** Returns the cluster address of a node. */
     static String address(String node) {
         return "192.0.2." + (10 + number(node));
     }
@@ -207,7 +207,7 @@ public final class PracticeCluster implements AutoCloseable {
         Files.createFile(key, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         try (OutputStream out = Files.newOutputStream(key)) {
             OpenSSHKeyPairResourceWriter.INSTANCE.writePrivateKey(
-                    login, "holdfast practice key", (OpenSSHKeyEncryptionContext) null, out);
+                    login, "holdfast demo key", (OpenSSHKeyEncryptionContext) null, out);
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
@@ -218,7 +218,7 @@ public final class PracticeCluster implements AutoCloseable {
         StringBuilder ways = new StringBuilder();
         Set<String> taken = new HashSet<>();
         for (PracticeNode node : nodes) {
-            // By its name, and by the address that the members know it under, where that is not another cluster's, too.
+            // Match the node's name, and its cluster address unless another cluster already uses it.
             String address = address(node.name());
             ways.append("Host ").append(node.name());
             if (taken.add(address)) {
@@ -251,56 +251,56 @@ public final class PracticeCluster implements AutoCloseable {
         return corosync.stream()
                 .filter(cluster -> cluster.has(node))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(node.name() + " is in no cluster"));
+                .orElseThrow(() -> new IllegalArgumentException(node.name() + " is not a cluster member"));
     }
 
-    /** Every member has so many links, 1 or 2; the second is 198.51.100.0/24. */
+    /** Sets the number of links per member, 1 or 2. The second link uses 198.51.100.0/24. */
     public PracticeCluster links(int count) {
         corosync.forEach(cluster -> cluster.links(count));
         return this;
     }
 
-    /** Lines of corosync.conf's quorum section, such as {@code wait_for_all: 1}, in force. */
+    /** Applies lines to the quorum section of corosync.conf, such as {@code wait_for_all: 1}. */
     public PracticeCluster quorum(String... lines) {
         corosync.forEach(cluster -> cluster.options(List.of(lines)));
         return this;
     }
 
-    /** A member has so many votes instead of one. */
+    /** Sets the number of votes of a member (default 1). */
     public PracticeCluster votes(PracticeNode node, int count) {
         of(node).votes(node, count);
         return this;
     }
 
     /**
-     * A QDevice is configured, and every member is connected to it.
+     * Configures a QDevice and connects every member to it.
      *
-     * @param algorithm {@code ffsplit} for one vote, {@code lms} for one less than there are members
+     * @param algorithm {@code ffsplit} for one vote, {@code lms} for N-1 votes
      */
     public PracticeCluster device(String algorithm) {
         corosync.forEach(cluster -> cluster.device(algorithm));
         return this;
     }
 
-    /** The members talk in the clear: {@code secauth: off}. */
+    /** Disables corosync encryption: {@code secauth: off}. */
     public PracticeCluster secauthOff() {
         corosync.forEach(cluster -> cluster.secauth(false));
         return this;
     }
 
-    /** Cuts the links between these members and all others; SSH goes on working everywhere. */
+    /** Cuts the links between these members and all others. SSH keeps working on every node. */
     public PracticeCluster partition(PracticeNode... island) {
         of(island[0]).partition(List.of(island));
         return this;
     }
 
-    /** Undoes every fault of corosync, its links and its QDevice. */
+    /** Clears all corosync, link and QDevice faults. */
     public PracticeCluster heal() {
         corosync.forEach(Corosync::heal);
         return this;
     }
 
-    /** corosync does not run on these members. */
+    /** Stops corosync on these members. */
     public PracticeCluster stopCorosync(PracticeNode... members) {
         for (PracticeNode node : members) {
             of(node).stop(node);
@@ -308,69 +308,71 @@ public final class PracticeCluster implements AutoCloseable {
         return this;
     }
 
-    /** corosync runs on a member again. */
+    /** Starts corosync on a member. */
     public PracticeCluster startCorosync(PracticeNode node) {
         of(node).start(node);
         return this;
     }
 
-    /** {@code pvecm delnode} on another member, and nobody switched this one off: it runs on with the old configuration. */
+    /**
+     * Simulates {@code pvecm delnode} for a member that was not shut down and keeps running with the old configuration.
+     */
     public PracticeCluster remove(PracticeNode member) {
         of(member).remove(member);
         return this;
     }
 
-    /** A member has lost a link, 0 or 1, to all others. */
+    /** Cuts link 0 or 1 between a member and all others. */
     public PracticeCluster cutLink(int link, PracticeNode node) {
         of(node).cutLink(link, node, Optional.empty());
         return this;
     }
 
-    /** A link, 0 or 1, is gone between two members. */
+    /** Cuts link 0 or 1 between two members. */
     public PracticeCluster cutLink(int link, PracticeNode node, PracticeNode other) {
         of(node).cutLink(link, node, Optional.of(other));
         return this;
     }
 
-    /** Somebody said {@code pvecm expected} on this member, and all that it sees follow. */
+    /** Simulates {@code pvecm expected} on this member, which affects its entire partition. */
     public PracticeCluster lowerExpected(PracticeNode node, int votes) {
         of(node).lowerExpected(node, votes);
         return this;
     }
 
-    /** Members that do not reach the QDevice's host. */
+    /** Makes the QDevice host unreachable from these members. */
     public PracticeCluster cutOffFromDevice(PracticeNode... members) {
         of(members[0]).cutDevice(List.of(members));
         return this;
     }
 
-    /** No member reaches the QDevice's host any more. */
+    /** Makes the QDevice host unreachable from all members. */
     public PracticeCluster stopDeviceHost() {
         corosync.forEach(Corosync::cutDeviceFromAll);
         return this;
     }
 
-    /** The daemon that asks the QDevice does not run on a member. */
+    /** Stops corosync-qdevice on a member. */
     public PracticeCluster stopDeviceDaemon(PracticeNode node) {
         of(node).stopDevice(node);
         return this;
     }
 
-    /** corosync.conf was changed, and a member has kept the old one: in its own file, and in the daemon that runs. */
+    /** Changes corosync.conf, while one member keeps the old version both in its local file and in its daemon. */
     public PracticeCluster keepOldConfiguration(PracticeNode node) {
         of(node).keepOldConfiguration(node);
         return this;
     }
 
-    /** corosync.conf was changed and lies on all members; a member's daemon runs with the old one. */
+    /** Changes corosync.conf on all members, while one member's daemon keeps running with the old version. */
     public PracticeCluster runOldConfiguration(PracticeNode node) {
         of(node).runOldConfiguration(node);
         return this;
     }
 
     /**
-     * Ceph runs on all members, with a monitor and two disks on each and a metadata server on the first two: {@code osd.0} and
-     * {@code osd.1} on the first. Its copies lie on three members.
+     * Runs Ceph on all members, with a monitor and two OSDs on each ({@code osd.0} and {@code osd.1} on the first) and
+     * a metadata server on the first two. Data is replicated to three members.
      */
     public PracticeCluster ceph() {
         StringBuilder hosts = new StringBuilder();
@@ -391,12 +393,12 @@ public final class PracticeCluster implements AutoCloseable {
         return share("/state/ceph", hosts.toString()).share("/etc/pve/ceph.conf", "[global]\n");
     }
 
-    /** These daemons of Ceph, such as {@code osd.3}, have stopped, and their copies are not made anew yet. */
+    /** Stops these Ceph daemons, such as {@code osd.3}. Their replicas have not been recovered yet. */
     public PracticeCluster stopCeph(String... daemons) {
         return crashCeph(daemons).share("/state/ceph.down", String.join("\n", daemons) + "\n");
     }
 
-    /** These daemons of Ceph have just been killed: their socket files remain, and Ceph has not noticed yet. */
+    /** Kills these Ceph daemons: their socket files remain, and Ceph has not noticed yet. */
     public PracticeCluster crashCeph(String... daemons) {
         for (String daemon : daemons) {
             nodes.forEach(node ->
@@ -422,15 +424,15 @@ public final class PracticeCluster implements AutoCloseable {
         return this;
     }
 
-    /** Writes files, by their paths, on every node. */
+    /** Writes files, keyed by path, on every node. */
     public PracticeCluster share(Map<String, String> files) {
         files.forEach(this::share);
         return this;
     }
 
-    /** The faults of the demo: one kind per node, as they are met in the field. */
+    /** Injects the demo's faults: one common real-world scenario per node. */
     public PracticeCluster withDemoFaults() {
-        // What the installer leaves behind, and what joining a cluster writes again.
+        // The installer's settings, which joining a cluster writes again.
         node(1).file("/etc/ssh/sshd_config", """
                 Include sshd_config.d/*.conf
                 PermitRootLogin yes
@@ -438,13 +440,13 @@ public final class PracticeCluster implements AutoCloseable {
                 UsePAM yes
                 """).without("/etc/ssh/sshd_config.d/00-root.conf");
         if (nodes.size() > 1) {
-            // Switched on, and nothing in force; and a certificate that nobody renewed.
+            // A firewall that is enabled but not running, and a certificate that was not renewed.
             node(2).file("/state/pve-firewall", "inactive");
             String soon = certificate("pve2", Duration.ofDays(5));
             node(2).file("/etc/pve/local/pve-ssl.pem", soon).file("/state/served.pem", soon);
         }
         if (nodes.size() > 2) {
-            // A clock without a source; and a renewed certificate that was never loaded.
+            // A clock without a time source, and a renewed certificate that was never loaded.
             node(3).file(
                             "/state/chrony-tracking",
                             "00000000,,0,0.000000000,0.000000000,0.000000000,0.000000000,0.000,0.000,0.000,1.000000000,1.000000000,0.0,Not synchronised\n");
@@ -453,12 +455,12 @@ public final class PracticeCluster implements AutoCloseable {
         return this;
     }
 
-    /** A time of now for answers that tell one. */
+    /** Formats a timestamp for command output. */
     static String seconds(Instant instant) {
         return "%d.000000000".formatted(instant.getEpochSecond());
     }
 
-    /** Leaves nothing behind either when the process is interrupted. */
+    /** Cleans up on JVM exit, even if the process is interrupted. */
     public void closeAtExit() {
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, "practice-close"));
     }
@@ -470,7 +472,7 @@ public final class PracticeCluster implements AutoCloseable {
             try {
                 Files.deleteIfExists(directory.resolve(file));
             } catch (IOException e) {
-                // Below the system's temporary directory: not worth failing for.
+                // A leftover in the system's temporary directory is not worth failing for.
             }
         }
         try {

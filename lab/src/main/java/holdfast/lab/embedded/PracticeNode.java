@@ -46,8 +46,8 @@ import org.apache.sshd.server.session.ServerSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One embedded node: an SSH server on loopback that runs what it is sent with the real {@code /bin/sh}, in a
- * private directory, and never outside of it. It lets in one key as any user.
+ * An embedded node: an SSH server on loopback that runs commands with the real {@code /bin/sh}, confined to a private
+ * directory. It accepts one key for any user.
  */
 public final class PracticeNode implements AutoCloseable {
 
@@ -65,13 +65,13 @@ public final class PracticeNode implements AutoCloseable {
     private volatile boolean filesHang;
     private @Nullable PracticeApi api;
 
-    /** A command line and when it came. */
+    /** A command line and the time it was received. */
     public record Received(Instant at, String line) {}
 
-    /** More than a test's runs print; whoever prints more than this is told, so that nobody looks through a part. */
+    /** More than any test prints. Exceeding it is an error, so that a test never inspects truncated output. */
     private static final int RECORDED_LIMIT = 64 * 1024 * 1024;
 
-    /** One command: its line, what was sent to its standard input (unpacked), and all that it printed on both streams. */
+    /** A command line, its decompressed standard input, and everything it printed on both streams. */
     public static final class Exchange {
         private final String line;
         private final String input;
@@ -93,10 +93,10 @@ public final class PracticeNode implements AutoCloseable {
             return input;
         }
 
-        /** As Latin-1, a character for each byte. */
+        /** Returns the output as Latin-1 (one character per byte). */
         public synchronized String printed() {
             if (cut) {
-                throw new IllegalStateException("a command printed more than is recorded");
+                throw new IllegalStateException("the command's output exceeded the recording limit");
             }
             return printed.toString(StandardCharsets.ISO_8859_1);
         }
@@ -108,7 +108,7 @@ public final class PracticeNode implements AutoCloseable {
             }
         }
 
-        /** A stream that writes down what goes through it. */
+        /** Returns a stream that records everything written to it. */
         OutputStream copying(OutputStream to) {
             return kept ? new Copying(to, this) : to;
         }
@@ -144,8 +144,8 @@ public final class PracticeNode implements AutoCloseable {
     /**
      * Starts a node.
      *
-     * @param name its host name
-     * @param directory where its files go; removed on close
+     * @param name the host name
+     * @param directory the directory for the node's files; removed on close
      * @param login the key that may log in
      */
     public static PracticeNode start(String name, Path directory, PublicKey login) throws IOException {
@@ -172,7 +172,7 @@ public final class PracticeNode implements AutoCloseable {
         server.addSessionListener(new Greeting(node));
         server.setUserAuthFactories(List.of(UserAuthKeyboardInteractiveFactory.INSTANCE, new Keys(node)));
         server.setCommandFactory((channel, command) -> new TreeCommand(node, node.tree, command));
-        // Without that tool nobody here could tell whose key it is.
+        // Without ssh-keygen, the key could not be identified on this node.
         if (node.has("/bin/ssh-keygen")) {
             for (String home : List.of("/root", "/home/ops")) {
                 node.file(home + "/.ssh/authorized_keys", PublicKeyEntry.toString(login) + " you@practice\n");
@@ -182,7 +182,7 @@ public final class PracticeNode implements AutoCloseable {
         return node;
     }
 
-    /** What goes wrong before anybody can log in. */
+    /** Injects the faults that occur before authentication. */
     private record Greeting(PracticeNode node) implements SessionListener {
         @Override
         public void sessionCreated(Session session) {
@@ -197,7 +197,7 @@ public final class PracticeNode implements AutoCloseable {
                             .writeBuffer(new ByteArrayBuffer(page))
                             .verify(5, TimeUnit.SECONDS);
                 } catch (IOException e) {
-                    // Whoever called is gone.
+                    // The client disconnected.
                 }
             }
             if (node.has(Fault.OtherProtocol.class) || node.has(Fault.HangUp.class)) {
@@ -217,7 +217,9 @@ public final class PracticeNode implements AutoCloseable {
         }
     }
 
-    /** Root's authorized_keys is a link into /etc/pve: where that hangs, root's login does, and holds up nobody else. */
+    /**
+     * Root's authorized_keys is a link into /etc/pve. If that hangs, root's login hangs without blocking other users.
+     */
     private static final class Keys extends UserAuthPublicKeyFactory {
         private final PracticeNode node;
 
@@ -230,7 +232,7 @@ public final class PracticeNode implements AutoCloseable {
             return new UserAuthPublicKey(getSignatureFactories()) {
                 @Override
                 public @Nullable Boolean doAuth(Buffer buffer, boolean init) throws Exception {
-                    // Null is for a login that goes on, and this one does for ever.
+                    // Null means that authentication is still in progress; this one never completes.
                     boolean hangs = node.filesHang && getUsername().equals("root");
                     return hangs ? null : super.doAuth(buffer, init);
                 }
@@ -238,18 +240,18 @@ public final class PracticeNode implements AutoCloseable {
         }
     }
 
-    /** A fresh ed25519 key pair. */
+    /** Generates an ed25519 key pair. */
     public static KeyPair newKey() {
         try {
             return SecurityUtils.getKeyPairGenerator(SecurityUtils.ED25519).generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("no ed25519 in this process", e);
+            throw new IllegalStateException("ed25519 is not available in this JVM", e);
         }
     }
 
     private void hang() {
         try {
-            // Ends when the node is closed; five minutes is more than any client waits.
+            // Returns when the node is closed. No client waits as long as five minutes.
             if (!closed.await(5, TimeUnit.MINUTES)) {
                 return;
             }
@@ -270,12 +272,12 @@ public final class PracticeNode implements AutoCloseable {
         return hostKey.getPublic();
     }
 
-    /** Every command line that was received, as it came. */
+    /** Returns all received command lines, unmodified. */
     public List<String> commands() {
         return commands.stream().map(Received::line).toList();
     }
 
-    /** The same with the moments at which they came. */
+    /** Returns all received command lines with their timestamps. */
     public List<Received> received() {
         return List.copyOf(commands);
     }
@@ -284,13 +286,13 @@ public final class PracticeNode implements AutoCloseable {
         commands.add(new Received(Instant.now(), line));
     }
 
-    /** From now on it keeps what goes over its connections, for {@link #exchanges}. */
+    /** Starts recording traffic for {@link #exchanges}. */
     public PracticeNode record() {
         recording = true;
         return this;
     }
 
-    /** What went over its connections since {@link #record}, in the order in which it began. */
+    /** Returns the commands recorded since {@link #record}, in order of their start. */
     public List<Exchange> exchanges() {
         return List.copyOf(exchanges);
     }
@@ -308,7 +310,7 @@ public final class PracticeNode implements AutoCloseable {
         running.add(process);
     }
 
-    /** The faults that hold now. */
+    /** Returns the active faults. */
     List<Fault> faults() {
         return faults.stream().flatMap(this::holding).toList();
     }
@@ -323,12 +325,12 @@ public final class PracticeNode implements AutoCloseable {
                 : Stream.of(fault);
     }
 
-    /** The files that a pattern with {@code *} in its names matches, by their paths on the node. */
+    /** Returns the paths on the node that match a pattern with {@code *} wildcards. */
     public List<String> matching(String pattern) {
         return tree.matching(pattern);
     }
 
-    /** A file's text. */
+    /** Returns the contents of a file. */
     public String read(String path) {
         try {
             return Files.readString(tree.at(path));
@@ -337,12 +339,12 @@ public final class PracticeNode implements AutoCloseable {
         }
     }
 
-    /** Whether there is a file, a directory or a link. */
+    /** Whether a file, directory or link exists at the path. */
     public boolean has(String path) {
         return Files.exists(tree.at(path), LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Every file with its mode and what is in it: to see that nothing was changed, or that everything came back. */
+    /** Returns the mode and contents of every file, to verify that nothing changed or that everything was restored. */
     public SortedMap<String, String> snapshot() {
         SortedMap<String, String> all = new TreeMap<>();
         try {
@@ -351,7 +353,7 @@ public final class PracticeNode implements AutoCloseable {
                         ? "-> " + Files.readSymbolicLink(file)
                         : Files.isRegularFile(file)
                                 ? Files.readString(file, StandardCharsets.ISO_8859_1)
-                                : "(answers nobody)";
+                                : "(special file)";
                 String mode = Files.isSymbolicLink(file)
                         ? ""
                         : PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
@@ -367,12 +369,12 @@ public final class PracticeNode implements AutoCloseable {
         return tree.root();
     }
 
-    /** Puts a file into the node, {@code /etc/…}, or a stand-in's answer, {@code /state/…}. */
+    /** Writes a file on the node ({@code /etc/…}) or the output of a stand-in ({@code /state/…}). */
     public PracticeNode file(String path, String content) {
         try {
             tree.write(path, content);
             if (path.startsWith("/etc/ssh/")) {
-                // What is put there is in force at once, as if sshd had been reloaded.
+                // The change takes effect immediately, as if sshd had been reloaded.
                 tree.write("/state/ssh.read", Instant.now().getEpochSecond() + "\n");
             }
             return this;
@@ -382,10 +384,10 @@ public final class PracticeNode implements AutoCloseable {
     }
 
     /**
-     * A partition that the machine starts from, made by the genuine {@code mkfs.vfat} and {@code mcopy} as proxmox-boot-tool
-     * fills it for UEFI: with the kernels 6.8.12-9-pve and, if it is the newest, 6.8.12-11-pve.
+     * Writes a boot partition image, made with the real {@code mkfs.vfat} and {@code mcopy} in the layout that
+     * proxmox-boot-tool uses for UEFI. It contains kernel 6.8.12-9-pve and, if {@code isNewest}, 6.8.12-11-pve.
      *
-     * @param path {@code /dev/disk/by-uuid/…}, or {@code /state/boot-partition} for what a refresh makes
+     * @param path {@code /dev/disk/by-uuid/…}, or {@code /state/boot-partition} for the result of a refresh
      */
     public PracticeNode bootPartition(String path, boolean isNewest) {
         try {
@@ -397,7 +399,7 @@ public final class PracticeNode implements AutoCloseable {
         }
     }
 
-    /** A relative link, as pmxcfs has them. */
+    /** Creates a relative link, as pmxcfs does. */
     PracticeNode link(String path, String target) {
         try {
             tree.link(path, target);
@@ -420,7 +422,7 @@ public final class PracticeNode implements AutoCloseable {
         }
     }
 
-    /** Makes root's authorized_keys a link to the cluster's shared file, as on a genuine member. */
+    /** Makes root's authorized_keys a link to the cluster's shared file, as on a real member. */
     public PracticeNode linkRootKeys() {
         without("/root/.ssh/authorized_keys");
         try {
@@ -433,7 +435,7 @@ public final class PracticeNode implements AutoCloseable {
         }
     }
 
-    /** Takes a file away. */
+    /** Deletes a file. */
     public PracticeNode without(String path) {
         try {
             tree.delete(path);
@@ -447,14 +449,14 @@ public final class PracticeNode implements AutoCloseable {
     }
 
     /**
-     * Whoever reads a file below {@code /etc/pve} waits for ever, as with a hung pmxcfs; names are still listed. Root's
-     * login hangs, too, after the key exchange; others get in.
+     * Makes reads under {@code /etc/pve} block forever, as with a hung pmxcfs; directories can still be listed. Root's
+     * login also hangs after the key exchange, but other users can log in.
      */
     public PracticeNode hangClusterFiles() {
         return hang(true);
     }
 
-    /** The files below {@code /etc/pve} are there again. */
+    /** Makes the files under {@code /etc/pve} readable again. */
     public PracticeNode resumeClusterFiles() {
         return hang(false);
     }
@@ -474,18 +476,18 @@ public final class PracticeNode implements AutoCloseable {
         return this;
     }
 
-    /** Everything is well again. */
+    /** Clears all faults. */
     public PracticeNode withoutFaults() {
         faults.clear();
         return this;
     }
 
-    /** The line of a known_hosts file that makes a client trust this node. */
+    /** Returns the known_hosts line that makes a client trust this node. */
     public String knownHostsLine() {
         return "[127.0.0.1]:" + port() + " " + org.apache.sshd.common.config.keys.PublicKeyEntry.toString(hostKey());
     }
 
-    /** Stops listening, so that the port refuses connections; it stays taken, so that nobody else answers there. */
+    /** Stops listening, so that connections are refused. The port stays bound so that no other process can use it. */
     public void refuse() {
         int port = port();
         stop();
@@ -499,7 +501,7 @@ public final class PracticeNode implements AutoCloseable {
         }
     }
 
-    /** Answers nobody any more, as a machine that is switched off: what comes to its port is dropped. */
+    /** Stops responding, like a machine that is powered off: packets to the port are dropped. */
     public void vanish() {
         int port = port();
         stop();
@@ -507,7 +509,7 @@ public final class PracticeNode implements AutoCloseable {
             ServerSocketChannel full = ServerSocketChannel.open();
             gone.add(full);
             full.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1);
-            // The kernel drops whoever comes to a queue that is full.
+            // The kernel drops connection attempts when the accept queue is full.
             for (int i = 0; i < 6; i++) {
                 SocketChannel waiting = SocketChannel.open();
                 gone.add(waiting);
@@ -519,7 +521,7 @@ public final class PracticeNode implements AutoCloseable {
         }
     }
 
-    /** Serves the API with this certificate, which is the node's own from now on; the port on loopback. */
+    /** Serves the API with this certificate, which becomes the node's certificate, and returns the loopback port. */
     int serveApi(Authority.Identity identity) throws IOException {
         PracticeApi former = api;
         if (former != null) {
@@ -541,14 +543,14 @@ public final class PracticeNode implements AutoCloseable {
         try {
             server.stop(true);
         } catch (IOException e) {
-            // It is gone either way.
+            // Errors during shutdown are irrelevant.
         }
     }
 
     @Override
     public void close() {
         stop();
-        // The guard of a fix notices by itself that its file is gone.
+        // The rollback timer of a fix detects that its file has been deleted.
         running.forEach(process -> {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
@@ -557,7 +559,7 @@ public final class PracticeNode implements AutoCloseable {
             try {
                 one.close();
             } catch (IOException e) {
-                // It is gone either way.
+                // Errors during shutdown are irrelevant.
             }
         }
         tree.remove();

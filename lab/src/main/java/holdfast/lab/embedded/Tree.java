@@ -19,13 +19,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The private directory of one embedded node: its files, and the commands that it has. Scripts that are sent to the
- * node are led into it; a command that is neither a stand-in nor a harmless tool does not exist there, so that
- * nothing which a script says can reach the machine underneath.
+ * The private directory of an embedded node, with its files and commands. Paths in scripts sent to the node are
+ * redirected into it. Only stand-ins and harmless tools exist there, so a script cannot affect the host.
  */
 final class Tree {
 
-    /** Commands that would tell of the machine underneath, or change it. */
+    /** Commands that would expose or modify the host. */
     private static final List<String> STAND_INS = List.of(
             "chage",
             "chronyc",
@@ -66,13 +65,13 @@ final class Tree {
             "update-grub",
             "zpool");
 
-    /** Those that run with this machine's perl; they do not exist where there is none. */
+    /** Stand-ins that use the host's perl. They are omitted if perl is not installed. */
     private static final List<String> WITH_PERL = List.of("ceph", "perl", "pveum", "pvesh");
 
-    /** Reads public keys that it is given; there are none to read where there is none. */
+    /** Only used to read public keys. If it is not installed, the node has no keys to read. */
     private static final String KEY_TOOL = "ssh-keygen";
 
-    /** What the stand-ins of pveum, pvesh and the API are made of, here and on practice nodes of their own. */
+    /** The modules behind the pveum, pvesh and API stand-ins, shared with the container nodes. */
     private static final List<String> MODULES = List.of(
             "HoldfastAccess.pm",
             "HoldfastAccessApi.pm",
@@ -80,7 +79,7 @@ final class Tree {
             "HoldfastLab.pm",
             "HoldfastNodeApi.pm");
 
-    /** The genuine ones: they read and write only what they are given. */
+    /** Real tools, which only access the files passed to them. */
     private static final List<String> TOOLS = List.of(
             "awk",
             "base64",
@@ -134,8 +133,8 @@ final class Tree {
             List.of(Path.of("/usr/bin"), Path.of("/bin"), Path.of("/usr/sbin"), Path.of("/sbin"));
 
     /**
-     * Absolute paths of the node's own files, and commands by their full names but for the three that every command
-     * line begins with. /dev (but for its disks) and /tmp stay what they are, and so do the processes that a scan starts: "own" in its script.
+     * Matches absolute paths of the node's files and commands, except for the three commands that start every command
+     * line. /dev (except disks), /tmp and the processes that a scan starts ("own" in its script) are not redirected.
      */
     private static final Pattern ABSOLUTE = Pattern.compile("(?<![A-Za-z0-9_./*}+])/(?!proc/\\$own/)(?:"
             + "(?<file>(?:etc|proc|sys|var|boot|home|root|opt|srv|mnt|usr/lib|usr/share|usr/local|run/[a-z0-9-]+|dev/disk)(?=[/.\\s'\";)]))"
@@ -189,7 +188,7 @@ final class Tree {
     private static String resource(String name) throws IOException {
         try (InputStream in = Tree.class.getResourceAsStream(name)) {
             if (in == null) {
-                throw new IllegalStateException("the stand-in " + name + " is not in the jar");
+                throw new IllegalStateException("the stand-in " + name + " is missing from the jar");
             }
             return new String(in.readAllBytes(), UTF_8);
         }
@@ -202,7 +201,7 @@ final class Tree {
                 .findFirst();
     }
 
-    /** The beginning of a command line that runs this machine's perl with the modules above. */
+    /** Returns the command prefix that runs the host's perl with the stand-in modules. */
     List<String> perl() throws IOException {
         return List.of(genuine("perl").toString(), "-I" + root.resolve("bin/perl5"));
     }
@@ -210,14 +209,14 @@ final class Tree {
     private static Path genuine(String name) throws IOException {
         return found(name)
                 .orElseThrow(() -> new IOException(
-                        "practice nodes need the program %s, and this machine does not have it".formatted(name)));
+                        "simulated nodes require %s, which is not installed on this machine".formatted(name)));
     }
 
     Path root() {
         return root;
     }
 
-    /** The only directory that commands are found in. */
+    /** Returns the only directory on the node's PATH. */
     String path() {
         return root.resolve("bin").toString();
     }
@@ -227,19 +226,19 @@ final class Tree {
         Files.createDirectories(file.getParent());
         Files.writeString(file, content);
         if (path.startsWith("/etc/pve/priv/")) {
-            // As pmxcfs has it, whoever writes.
+            // pmxcfs enforces this mode regardless of the writer.
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         }
     }
 
-    /** A relative link, as pmxcfs has them; a file written through it lands where it points. */
+    /** Creates a relative link, as pmxcfs does. Files written through it end up at the target. */
     void link(String path, String target) throws IOException {
         Path link = at(path);
         Files.createDirectories(link.resolveSibling(target));
         Files.createSymbolicLink(link, Path.of(target));
     }
 
-    /** Puts pipes that nobody writes into in the place of all files below a directory, or puts the files back. */
+    /** Replaces all files under a directory with FIFOs that have no writer, or restores the files. */
     void hang(String path, boolean hung) throws IOException {
         Path directory = at(path);
         Path kept = root.resolve("state/hung");
@@ -272,7 +271,7 @@ final class Tree {
                             .start()
                             .waitFor()
                     != 0) {
-                throw new IOException("no pipe at " + path);
+                throw new IOException("failed to create a FIFO at " + path);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -296,7 +295,7 @@ final class Tree {
         return root.resolve(path.replaceFirst("^/+", ""));
     }
 
-    /** The paths, as the node sees them, that a pattern with {@code *} in its names matches. */
+    /** Returns the paths on the node that match a pattern with {@code *} wildcards. */
     List<String> matching(String pattern) {
         List<Path> found = List.of(root);
         for (String name : pattern.replaceFirst("^/+", "").split("/")) {
@@ -305,7 +304,7 @@ final class Tree {
                 try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, name)) {
                     entries.forEach(deeper::add);
                 } catch (IOException e) {
-                    // Not there, or not there any more: no match.
+                    // The directory does not exist or was just deleted: no match.
                 }
             }
             found = deeper;
@@ -313,7 +312,7 @@ final class Tree {
         return found.stream().map(path -> "/" + root.relativize(path)).sorted().toList();
     }
 
-    /** Every file and link below the directories that a run may write to, as the node sees them. */
+    /** Returns every file and link in the directories that a run may write to. */
     List<Path> files() throws IOException {
         try (Stream<Path> all = Files.walk(root)) {
             return all.filter(path -> !Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS))
@@ -323,7 +322,7 @@ final class Tree {
         }
     }
 
-    /** The same script or command line, with the node's paths led into this directory. */
+    /** Redirects the node's paths in a script or command line into this directory. */
     String redirected(String text) {
         String moved = ABSOLUTE.matcher(text)
                 .replaceAll(match -> Matcher.quoteReplacement(root + "/"
@@ -331,23 +330,23 @@ final class Tree {
         return moved.replace(PATH, "PATH=" + path());
     }
 
-    /** The same output, with the node's paths as the node would name them. */
+    /** Translates redirected paths in command output back to the node's paths. */
     byte[] asTheNodeSays(byte[] output, int length) {
         String text = new String(output, 0, length, ISO_8859_1);
-        // The root as the platform's bytes, one character each.
+        // The root path as bytes, one character per byte.
         String own = new String(root.toString().getBytes(UTF_8), ISO_8859_1) + "/";
         return text.replace(own, "/").getBytes(ISO_8859_1);
     }
 
     void remove() {
-        // What a command writes at this moment may come in between: once more, then it is left to the system.
+        // A running command may still be writing. Retry, then leave the cleanup to the system.
         for (int attempt = 0; attempt < 3 && Files.exists(root); attempt++) {
             try (Stream<Path> all = Files.walk(root)) {
                 for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
                     Files.deleteIfExists(path);
                 }
             } catch (IOException | java.io.UncheckedIOException e) {
-                // A directory below the system's temporary one: not worth failing a demo for.
+                // A leftover in the system's temporary directory should not fail a demo.
             }
         }
     }

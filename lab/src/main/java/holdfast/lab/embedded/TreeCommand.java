@@ -17,14 +17,17 @@ import org.apache.sshd.server.command.Command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one received command line with {@code /bin/sh}, led into the node's directory. As with a genuine server, a
- * command goes on when its client is gone, until it prints something.
+ * Runs a received command line with {@code /bin/sh}, redirected into the node's directory. As on a real server, the
+ * command keeps running after the client disconnects, until it prints something.
  */
 final class TreeCommand implements Command {
 
     private static final int INPUT_LIMIT = 16 * 1024 * 1024;
 
-    /** A scan tells the sizes of its answers, so nothing in them may change; the node's own {@code stat} cleans them. */
+    /**
+     * A scan reports the sizes of its output, which must therefore not be modified. The node's {@code stat} stand-in
+     * translates the paths instead.
+     */
     private static final String SIZES_ARE_TOLD = "stat -c '%s %n'";
 
     private final PracticeNode node;
@@ -94,7 +97,7 @@ final class TreeCommand implements Command {
             }
             exit.onExit(status);
         } catch (IOException e) {
-            exit.onExit(255, "the practice node failed");
+            exit.onExit(255, "the command failed on the simulated node");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -116,13 +119,13 @@ final class TreeCommand implements Command {
                     after = behind;
                 }
                 case Fault.Endless endless -> {
-                    // Ends when nobody takes it any more.
+                    // Ends when the client stops reading.
                     while (channel.isOpen()) {
                         stdout.write(new byte[8192]);
                     }
                 }
                 case Fault.Trickle(var each) -> stdout = new Trickling(stdout, each);
-                // These have had their say before, or have it at the end.
+                // These faults are handled before or after the command.
                 case Fault.Silent silent -> {}
                 case Fault.HangUp hangUp -> {}
                 case Fault.OtherProtocol protocol -> {}
@@ -142,13 +145,13 @@ final class TreeCommand implements Command {
                 child.getErrorStream().transferTo(stderr);
                 stderr.flush();
             } catch (IOException e) {
-                // The client is gone.
+                // The client disconnected.
             }
         });
         try (OutputStream childIn = child.getOutputStream()) {
             input.write(tree::redirected, childIn);
         } catch (IOException e) {
-            // It may end without reading everything.
+            // The command may exit without reading all input.
         }
         Sink sink = input.text().contains(SIZES_ARE_TOLD) ? new Sink(null) : new Sink(tree);
         byte[] buffer = new byte[8192];
@@ -171,7 +174,7 @@ final class TreeCommand implements Command {
         return child.waitFor();
     }
 
-    /** Lets each byte wait. */
+    /** Delays each byte. */
     private static final class Trickling extends FilterOutputStream {
         private final Duration each;
 
@@ -205,7 +208,7 @@ final class TreeCommand implements Command {
         return builder.start();
     }
 
-    /** Output on its way, line by line where paths are to be led back out of the node's directory. */
+    /** Passes output through, line by line if redirected paths must be translated back. */
     private static final class Sink {
         private final @Nullable Tree tree;
         private final ByteArrayOutputStream line = new ByteArrayOutputStream();

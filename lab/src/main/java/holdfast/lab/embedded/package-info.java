@@ -1,4 +1,4 @@
-/** Practice nodes inside this process: for the demo and for fast tests over real SSH. */
+/** In-process simulated nodes, for the demo and for fast tests over real SSH. */
 @NullMarked
 package holdfast.lab.embedded;
 

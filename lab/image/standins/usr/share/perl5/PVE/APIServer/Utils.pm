@@ -1,6 +1,6 @@
 package PVE::APIServer::Utils;
 
-# Stand-in for the reader of /etc/default/pveproxy: a shell reads the file, and a switch that is neither 0 nor 1 is fatal.
+# Stand-in for the parser of /etc/default/pveproxy: a shell reads the file, and a boolean other than 0 or 1 is fatal.
 
 use strict;
 use warnings;
