@@ -80,7 +80,7 @@ final class ProbeTest {
     void aFakeNodeKnowsNothingByItself() {
         assertThatThrownBy(() -> NUMBER.read(new FakeSource()))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("never taught");
+                .hasMessageContaining("has no output for probe");
     }
 
     @Test

@@ -1,11 +1,11 @@
 package holdfast.testkit;
 
-/** Outputs in the shape of {@link holdfast.probe.Sections}, as the shell functions there print them. */
+/** Builds output in the format of {@link holdfast.probe.Sections}, as printed by its shell functions. */
 public final class Answers {
 
     private Answers() {}
 
-    /** A command that ended well. */
+    /** Returns the section of a successful command. */
     public static String section(String name, String text) {
         return section(name, text, 0);
     }
@@ -14,12 +14,12 @@ public final class Answers {
         return "#: %s\n%s\n#= %d\n".formatted(name, text.isEmpty() || text.endsWith("\n") ? text : text + "\n", exit);
     }
 
-    /** The script came to its end. */
+    /** Returns the end marker of a script. */
     public static String finished() {
         return section("finished", "");
     }
 
-    /** A file that does not exist. */
+    /** Returns the section of a file that does not exist. */
     public static String absent(String name) {
         return "#: %s\n#= 44\n".formatted(name);
     }

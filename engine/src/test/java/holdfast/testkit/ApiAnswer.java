@@ -2,14 +2,14 @@ package holdfast.testkit;
 
 import static holdfast.testkit.Answers.section;
 
-/** What the probe of the API's port prints: a healthy pveproxy on all addresses, until a test says otherwise. */
+/** Builds the output of the API port probe. The default is a healthy pveproxy that listens on all addresses. */
 public final class ApiAnswer {
 
-    /** ss(8) on a genuine node. */
+    /** The output of ss(8) on a real node. */
     public static final String PVEPROXY =
             "LISTEN 0 4096 *:8006 *:* users:((\"pveproxy worker\",pid=143,fd=6),(\"pveproxy worker\",pid=142,fd=6),(\"pveproxy\",pid=140,fd=6))";
 
-    /** pveproxy closes the connection without a word (OpenSSL 3.0). */
+    /** pveproxy closes the connection without a response (OpenSSL 3.0). */
     private static final String REFUSED =
             "40973EDF1C7F0000:error:0A000126:SSL routines:ssl3_read_n:unexpected eof while reading:../ssl/record/rec_layer_s3.c:318:";
 
@@ -25,19 +25,19 @@ public final class ApiAnswer {
         return this;
     }
 
-    /** Lines of /etc/default/pveproxy. */
+    /** Sets the lines of /etc/default/pveproxy. */
     public ApiAnswer settings(String lines) {
         settings = lines;
         return this;
     }
 
-    /** The certificates that are served, PEM, leaf first. */
+    /** Sets the served PEM certificates, leaf first. */
     public ApiAnswer serves(String pem) {
         certificates = pem;
         return this;
     }
 
-    /** The node knows nobody who vouches for what is served (OpenSSL 3.0). */
+    /** Makes the issuer of the served certificate unknown to the node (OpenSSL 3.0). */
     public ApiAnswer issuerMissing() {
         tls = """
                 depth=0 CN = pve1
@@ -47,31 +47,31 @@ public final class ApiAnswer {
         return this;
     }
 
-    /** What openssl says of a handshake with nothing newer than TLS 1.1. */
+    /** Sets the openssl output for a handshake limited to TLS 1.1 or older. */
     public ApiAnswer outdated(String text) {
         outdated = text;
         return this;
     }
 
-    /** What it says of one without forward secrecy. */
+    /** Sets the openssl output for a handshake without forward secrecy. */
     public ApiAnswer staticKey(String text) {
         staticKey = text;
         return this;
     }
 
-    /** The same where the server accepts it. */
+    /** Returns the openssl output for a handshake that the server accepts. */
     public static String accepted(String protocol, String cipher) {
         return "CONNECTION ESTABLISHED\nProtocol version: %s\nCiphersuite: %s\nPeer certificate: CN = pve1\nDONE"
                 .formatted(protocol, cipher);
     }
 
-    /** The status line of the answer to a request without credentials. */
+    /** Sets the status line of the response to an unauthenticated request. */
     public ApiAnswer http(String status) {
         tls = tls.replaceFirst("HTTP/1\\.1 [^\r]*", "HTTP/1.1 " + status);
         return this;
     }
 
-    /** What openssl s_client prints instead. */
+    /** Replaces the output of openssl s_client. */
     public ApiAnswer tls(String text) {
         tls = text.replace("%", "%%");
         certificates = "";

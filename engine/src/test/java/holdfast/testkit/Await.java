@@ -3,7 +3,7 @@ package holdfast.testkit;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-/** Waits for a condition. The limit only ends a test that would hang, and is far above what a busy machine needs. */
+/** Waits for a condition. The timeout only ends a hung test and is far longer than a busy machine needs. */
 public final class Await {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -20,7 +20,7 @@ public final class Await {
         }
     }
 
-    /** A zombie counts as ended: in a container, nothing may reap it. */
+    /** A zombie counts as ended, because a container may have no process that reaps it. */
     public static void processEnded(String pid) throws Exception {
         long id = Long.parseLong(pid.strip());
         until(

@@ -26,13 +26,13 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Sets a check before what one node said, or the members of a cluster said, and says in one line what must come
- * out. Without being asked it proves that judging twice says the same, and wherever a check passes, that it does
- * not when something of it cannot be read.
+ * Evaluates a check against the output of a node or of cluster members, and asserts the result in one line. Also
+ * verifies automatically that evaluation is deterministic, and that a passing check no longer passes when part of its
+ * input cannot be read.
  */
 public final class CheckBench {
 
-    /** Bytes and texts that no probe prints. */
+    /** Output that no probe prints. */
     private static final List<String> GARBAGE = List.of(
             "",
             "\n\n",
@@ -42,7 +42,7 @@ public final class CheckBench {
             "#: units\n#= 0\n#: finished\n#= 0\n",
             "{ \"quorate\": 1 }\n");
 
-    /** At most so many positions of an output are cut in every test; the checks' own test cuts at all of them. */
+    /** The number of positions at which every test truncates an output. The checks' own test uses all positions. */
     private static final int SAMPLES = 40;
 
     private static final Policy BASELINE = Policies.builtIn().base();
@@ -57,22 +57,26 @@ public final class CheckBench {
         this.policy = policy;
     }
 
-    /** @param members one node, or the members of a cluster: pve1, pve2 and so on */
+    /**
+     * Creates a bench with the baseline policy.
+     *
+     * @param members one node, or the members of a cluster: pve1, pve2 and so on
+     */
     public static CheckBench bench(Check<?> check, FakeSource... members) {
         return new CheckBench(check, List.of(members), BASELINE);
     }
 
-    /** The same with this YAML merged over the policy. */
+    /** Returns a bench with this YAML merged over the policy. */
     public CheckBench under(String yaml) {
         Problems problems = new Problems();
         Policies policies = Policies.of(
-                Yaml.read("policy.yml", yaml, problems).orElseThrow(() -> new AssertionError("no YAML: " + yaml)),
+                Yaml.read("policy.yml", yaml, problems).orElseThrow(() -> new AssertionError("invalid YAML: " + yaml)),
                 problems);
         problems.throwIfAny();
         return new CheckBench(check, members, policies.base());
     }
 
-    /** The same in a run that may remove tokens in use. */
+    /** Returns a bench for a run that may remove tokens in use. */
     public CheckBench revokingInUse() {
         return new CheckBench(check, members, policy.revokingInUse());
     }
@@ -87,7 +91,9 @@ public final class CheckBench {
         return this;
     }
 
-    /** A pass although a member or a part was not read, because what was read says enough; the sentence says so. */
+    /**
+     * Asserts a pass despite an unread member or section, because the rest is sufficient. The message must mention it.
+     */
     public CheckBench passesThoughUnread(String because) {
         says(Verdict.Pass.class, because);
         return this;
@@ -96,12 +102,12 @@ public final class CheckBench {
     public CheckBench fails(String because) {
         Verdict verdict = says(Verdict.Fail.class, because);
         if (verdict instanceof Verdict.Fail failed) {
-            assertThat(failed.expected()).as("what is expected").isNotBlank();
-            assertThat(failed.actual()).as("what is there instead").isNotBlank();
+            assertThat(failed.expected()).as("expected value").isNotBlank();
+            assertThat(failed.actual()).as("actual value").isNotBlank();
             assertThat(failed.identity())
                     .as("keys for the fingerprint (comparedOn)")
                     .isNotEmpty();
-            assertThat(failed.advice()).as("what mends it").isNotEmpty();
+            assertThat(failed.advice()).as("advice").isNotEmpty();
             failed.remedy().ifPresent(CheckBench::isWellFormed);
             failed.snippets()
                     .forEach(
@@ -112,7 +118,7 @@ public final class CheckBench {
         return this;
     }
 
-    /** A failure that ranks differently from the check's own severity. */
+    /** Asserts a failure with a severity other than the check's default. */
     public CheckBench failsAs(Severity severity, String because) {
         fails(because);
         assertThat(judged())
@@ -124,13 +130,13 @@ public final class CheckBench {
         return this;
     }
 
-    /** A run that reads this later finds no change. */
+    /** Asserts that a later run with this output reports no change. */
     public CheckBench isTheSameAfter(FakeSource... later) {
         assertThat(identity(verdict(List.of(later)))).isEqualTo(identity(judged()));
         return this;
     }
 
-    /** A run that reads this later reports drift. */
+    /** Asserts that a later run with this output reports drift. */
     public CheckBench differsAfter(FakeSource... later) {
         assertThat(identity(verdict(List.of(later)))).isNotEqualTo(identity(judged()));
         return this;
@@ -142,7 +148,7 @@ public final class CheckBench {
                 : List.of(verdict.getClass());
     }
 
-    /** The failure shows this among what was read. */
+    /** Asserts that the failure's evidence contains this text. */
     public CheckBench showing(String evidence) {
         assertThat(judged())
                 .isInstanceOfSatisfying(
@@ -152,7 +158,7 @@ public final class CheckBench {
         return this;
     }
 
-    /** The failure shows this nowhere. */
+    /** Asserts that the failure's evidence does not contain this text. */
     public CheckBench notShowing(String evidence) {
         assertThat(judged())
                 .isInstanceOfSatisfying(
@@ -162,7 +168,7 @@ public final class CheckBench {
         return this;
     }
 
-    /** The failure advises this. */
+    /** Asserts that the failure's advice contains this text. */
     public CheckBench advising(String step) {
         assertThat(judged())
                 .isInstanceOfSatisfying(
@@ -172,7 +178,7 @@ public final class CheckBench {
         return this;
     }
 
-    /** The failure advises this nowhere. */
+    /** Asserts that the failure's advice does not contain this text. */
     public CheckBench notAdvising(String step) {
         assertThat(judged())
                 .isInstanceOfSatisfying(
@@ -182,7 +188,7 @@ public final class CheckBench {
         return this;
     }
 
-    /** The failure's remedy consists of steps; they are shown to the caller. */
+    /** Asserts that the remedy consists of steps, and passes them to the caller. */
     public CheckBench mendedBy(Consumer<Remedy.Steps> steps) {
         assertThat(judged())
                 .isInstanceOfSatisfying(
@@ -191,7 +197,7 @@ public final class CheckBench {
         return this;
     }
 
-    /** There is a remedy, and it is refused here for this reason. */
+    /** Asserts that the fix is refused for this reason. */
     public CheckBench refusesToMend(String why) {
         assertThat(judged())
                 .isInstanceOfSatisfying(
@@ -201,13 +207,13 @@ public final class CheckBench {
                                 .isInstanceOfSatisfying(Remedy.Refused.class, refused -> {
                                     assertThat(refused.why()).contains(why);
                                     assertThat(refused.instead())
-                                            .as("what to do instead")
+                                            .as("alternative to the refused fix")
                                             .isNotEmpty();
                                 }));
         return this;
     }
 
-    /** No fix is offered: only a person can mend it. */
+    /** Asserts that no automatic fix is offered. */
     public CheckBench offersNoFix() {
         assertThat(judged())
                 .isInstanceOfSatisfying(
@@ -234,7 +240,7 @@ public final class CheckBench {
         }
     }
 
-    /** The failure offers a file with exactly this text. */
+    /** Asserts that the failure offers a file with exactly this text. */
     public CheckBench offers(String path, String text) {
         assertThat(judged()).isInstanceOfSatisfying(Verdict.Fail.class, failed -> {
             assertThat(failed.snippets()).isNotEmpty();
@@ -258,14 +264,14 @@ public final class CheckBench {
         return this;
     }
 
-    /** Passes, but not after any {@link Mutation} of a part that is not declared as {@link IrrelevantInput}. */
+    /** Asserts a pass, but not after any {@link Mutation} of a part that is not declared as {@link IrrelevantInput}. */
     public CheckBench detectsMutations() {
         says(Verdict.Pass.class, "");
         Mutator.assertDetected(List.of(check), members, policy);
         return this;
     }
 
-    /** The result is unknown, with this unrecognized input as evidence. */
+    /** Asserts that the result is unknown, with this unrecognized input as evidence. */
     public CheckBench doesNotRecognize(String input) {
         assertThat(judged())
                 .isInstanceOfSatisfying(
@@ -275,7 +281,7 @@ public final class CheckBench {
         return this;
     }
 
-    /** Cuts every output at every single position, in addition to what {@link #passes} does. */
+    /** Like {@link #passes}, but truncates every output at every position. */
     public CheckBench neverPassesUnread() {
         says(Verdict.Pass.class, "");
         unreadIsNeverAPass(Integer.MAX_VALUE);
@@ -286,7 +292,7 @@ public final class CheckBench {
         Verdict verdict = judged();
         assertThat(verdict).isInstanceOf(kind);
         assertThat(verdict.because()).contains(because);
-        assertThat(judged()).as("the same facts judged again").isEqualTo(verdict);
+        assertThat(judged()).as("result of a second evaluation").isEqualTo(verdict);
         return verdict;
     }
 
@@ -303,7 +309,7 @@ public final class CheckBench {
                 spoilt(replaced, source, command, positions);
             }
             if (check.probe(policy).commands().findAny().isEmpty()) {
-                without(replaced, "the clock", members.get(i).copy().clockUnread("it was not read"));
+                without(replaced, "the clock", members.get(i).copy().clockUnread("not read"));
             }
         }
     }
@@ -311,16 +317,16 @@ public final class CheckBench {
     private void spoilt(
             Function<FakeSource, Verdict> replaced, FakeSource source, ProbeCommand command, int positions) {
         String name = command.name();
-        without(replaced, name + " silent", source.copy().silent(name, "it was not answered"));
-        without(replaced, name + " failed", source.copy().fails(name, 1, "it broke"));
+        without(replaced, name + " did not respond", source.copy().silent(name, "no response"));
+        without(replaced, name + " failed", source.copy().fails(name, 1, "command failed"));
         GARBAGE.forEach(noise ->
-                without(replaced, name + " answered garbage", source.copy().answers(name, noise)));
+                without(replaced, name + " printed garbage", source.copy().answers(name, noise)));
         if (source.output(command) instanceof Reading.Known<Output>(var output)) {
             String text = output.stdout();
             without(
                     replaced,
-                    name + " ended badly",
-                    source.copy().gives(name, new Output(1, text, "it broke half-way")));
+                    name + " failed after printing",
+                    source.copy().gives(name, new Output(1, text, "failed partway")));
             without(
                     replaced,
                     name + " printed too much",
@@ -333,7 +339,10 @@ public final class CheckBench {
         }
     }
 
-    /** Where to cut: everywhere, or at the ends of lines and evenly between. Lost line feeds at the end lose nothing. */
+    /**
+     * Returns the truncation positions: all of them, or evenly spaced ones plus the last 20. Trailing newlines do not
+     * count.
+     */
     private static List<Integer> cuts(String text, int positions) {
         int end = text.stripTrailing().length();
         TreeSet<Integer> cuts = new TreeSet<>();
@@ -351,7 +360,7 @@ public final class CheckBench {
         switch (verdict) {
             case Verdict.Fail failed -> {}
             case Verdict.Unknown unknown -> {}
-            case Verdict.Pass(var because) -> fail("%s: passes all the same: %s", what, because);
+            case Verdict.Pass(var because) -> fail("%s: still passes: %s", what, because);
             case Verdict.NotApplicable(var because) -> fail("%s: is skipped: %s", what, because);
         }
     }
@@ -363,7 +372,7 @@ public final class CheckBench {
         return evaluator(check, policy).apply(sources);
     }
 
-    /** The verdict as a function of one member's source. The other members are parsed only once. */
+    /** Returns the result as a function of one member's source. The other members are parsed only once. */
     private Function<FakeSource, Verdict> replacing(List<FakeSource> sources, int member) {
         Function<List<FakeSource>, Verdict> evaluator = evaluator(check, policy);
         List<FakeSource> all =
@@ -374,7 +383,7 @@ public final class CheckBench {
         };
     }
 
-    /** Evaluates as a scan does. A check of a node gets the first source. */
+    /** Evaluates as a scan does. A node check gets the first source. */
     static <F> Function<List<FakeSource>, Verdict> evaluator(Check<F> check, Policy policy) {
         Probe<F> probe = check.probe(policy);
         return sources -> switch (check) {

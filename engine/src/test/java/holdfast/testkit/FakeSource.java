@@ -18,10 +18,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a node said, from memory. A probe that nobody taught it is an error, never an empty answer. */
+/** In-memory probe output of a node. A probe without configured output is an error, never an empty result. */
 public final class FakeSource implements Source {
 
-    /** The "now" of the tests, unless they say otherwise: the day on which the transcripts were taken. */
+    /** The default current time of tests: the day on which the transcripts were recorded. */
     public static final Instant NOW = Instant.parse("2026-11-22T00:00:00Z");
 
     private final Map<String, Reading<Output>> answers = new TreeMap<>();
@@ -35,12 +35,12 @@ public final class FakeSource implements Source {
 
     private record Parsed(Reading<Output> output, Reading<?> result) {}
 
-    /** The probe ended well and printed this. */
+    /** Makes the probe succeed with this output. */
     public FakeSource answers(String probe, String stdout) {
         return gives(probe, new Output(0, stdout, ""));
     }
 
-    /** The probe printed nothing but a complaint. */
+    /** Makes the probe fail with only an error message. */
     public FakeSource fails(String probe, int exit, String stderr) {
         return gives(probe, new Output(exit, "", stderr));
     }
@@ -50,7 +50,7 @@ public final class FakeSource implements Source {
         return this;
     }
 
-    /** There is no answer of the probe at all. */
+    /** Makes the probe return no output at all. */
     public FakeSource silent(String probe, String why) {
         answers.put(probe, new Reading.Unknown<>(why));
         return this;
@@ -71,7 +71,7 @@ public final class FakeSource implements Source {
         return this;
     }
 
-    /** An independent copy, so that one test may spoil what another one uses. */
+    /** Returns an independent copy that a test can modify without affecting others. */
     public FakeSource copy() {
         FakeSource copy = new FakeSource();
         copy.answers.putAll(answers);
@@ -84,7 +84,7 @@ public final class FakeSource implements Source {
         return copy;
     }
 
-    /** A copy whose own copies parse an output only if it differs from the last one parsed. */
+    /** Returns a copy whose own copies parse an output only if it differs from the last one parsed. */
     FakeSource cachingCopy() {
         FakeSource copy = copy();
         copy.cache = new IdentityHashMap<>();
@@ -118,7 +118,7 @@ public final class FakeSource implements Source {
     public Reading<Output> output(ProbeCommand command) {
         Reading<Output> answer = answers.get(command.name());
         if (answer == null) {
-            throw new AssertionError("the fake node was never taught the probe " + command.name());
+            throw new AssertionError("the fake node has no output for probe " + command.name());
         }
         return answer;
     }
@@ -133,19 +133,19 @@ public final class FakeSource implements Source {
         return now;
     }
 
-    /** How the run got in; {@code ops} by key unless told otherwise. */
+    /** Sets the login of the run. The default is {@code ops} with a key. */
     public FakeSource login(String user, boolean byKey) {
         login = new LoginUsed(user, byKey);
         return this;
     }
 
-    /** How the run got in, told by the key's fingerprint. */
+    /** Sets the login of the run, including the key fingerprint. */
     public FakeSource loginBy(String user, String fingerprint) {
         login = new LoginUsed(user, true, Optional.of(fingerprint), Optional.empty());
         return this;
     }
 
-    /** What the node's server offered in the key exchange. */
+    /** Sets the algorithms that the server offered in the key exchange. */
     public FakeSource offered(OfferedAlgorithms algorithms) {
         login = new LoginUsed(login.user(), login.byKey(), login.key(), Optional.of(algorithms));
         return this;
@@ -156,7 +156,7 @@ public final class FakeSource implements Source {
         return login;
     }
 
-    /** The result of a test login. */
+    /** Sets the result of a test login. */
     public FakeSource loginTest(String user, LoginTest.Outcome outcome, String detail) {
         loginResults.put(user, new LoginTest.Result(outcome, detail));
         return this;
@@ -167,7 +167,7 @@ public final class FakeSource implements Source {
         return loginResults;
     }
 
-    /** What earlier scans learned; nothing unless told otherwise. */
+    /** Sets the data retained from earlier scans. The default is none. */
     public FakeSource remembers(Memory known) {
         memory = known;
         return this;

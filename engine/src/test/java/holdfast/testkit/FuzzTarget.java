@@ -17,11 +17,11 @@ import java.util.stream.Stream;
  * A line of {@code bench/fuzz.targets}.
  *
  * @param type the class {@code XFuzz}
- * @param seeds the texts that fuzzing starts from
+ * @param seeds the initial inputs
  */
 public record FuzzTarget(String type, List<byte[]> seeds) {
 
-    /** The most that a node's answer may have. */
+    /** The maximum size of a node's output. */
     private static final int LARGEST = 1024 * 1024;
 
     private static final int TRIES = 200;
@@ -30,7 +30,7 @@ public record FuzzTarget(String type, List<byte[]> seeds) {
         seeds = List.copyOf(seeds);
     }
 
-    /** The targets in the packages of this module, which runs its tests in its own directory. */
+    /** Returns the targets of the current module, whose directory is the working directory. */
     public static List<FuzzTarget> ofThisModule() throws IOException {
         Path project = Path.of("..").toAbsolutePath().normalize();
         List<FuzzTarget> targets = new ArrayList<>();
@@ -63,7 +63,7 @@ public record FuzzTarget(String type, List<byte[]> seeds) {
         return found;
     }
 
-    /** Tries as much of a seed as a node may say, each seed, and what differs from it by a little. */
+    /** Runs the target on a seed repeated to the maximum size, on each seed, and on small mutations of each seed. */
     public void run() throws Throwable {
         Random random = new Random(type.hashCode());
         on(repeated(seeds.getFirst(), LARGEST));
@@ -83,7 +83,7 @@ public record FuzzTarget(String type, List<byte[]> seeds) {
         return text;
     }
 
-    /** A part is taken out, put in once more, or overwritten. */
+    /** Deletes, duplicates or overwrites a part of the seed. */
     private static byte[] changed(byte[] seed, Random random) {
         int from = random.nextInt(seed.length);
         int to = from + random.nextInt(Math.min(20, seed.length - from)) + 1;

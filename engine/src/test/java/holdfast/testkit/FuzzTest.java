@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What {@code bench/fuzz} tries for hours holds for a moment, too, and soon: no text of a node keeps a parser busy. */
+/** A short run of the {@code bench/fuzz} targets. The timeout verifies that no node output stalls a parser. */
 final class FuzzTest {
 
     static List<FuzzTarget> targets() throws IOException {
@@ -20,7 +20,7 @@ final class FuzzTest {
     @ParameterizedTest
     @MethodSource("targets")
     @Timeout(value = 60, unit = TimeUnit.SECONDS)
-    void parsersKeepTheirPromises(FuzzTarget target) throws Throwable {
+    void parsersKeepTheirInvariants(FuzzTarget target) throws Throwable {
         target.run();
     }
 

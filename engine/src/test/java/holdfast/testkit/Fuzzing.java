@@ -4,19 +4,19 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What the fuzz targets share, the classes {@code XFuzz} that {@code bench/fuzz} feeds with what it makes up. A parser may
- * refuse a text, in words of its own; whatever else comes out of it is a bug.
+ * Helpers for the {@code XFuzz} targets that {@code bench/fuzz} runs on generated input. A parser may reject input with
+ * its own error message; any other exception is a bug.
  */
 public final class Fuzzing {
 
     private Fuzzing() {}
 
-    /** What a parser made of its text; empty where it refused it. */
+    /** Returns the parser's result, or empty if it rejected the input. */
     public static <T> Optional<T> unlessRefused(Supplier<T> parser) {
         try {
             return Optional.of(parser.get());
         } catch (IllegalArgumentException e) {
-            // Also the JDK throws these, and nobody understands its words.
+            // The JDK also throws this exception, but its messages are not meaningful to users.
             if (e.getStackTrace().length > 0
                     && e.getStackTrace()[0].getClassName().startsWith("holdfast.")) {
                 return Optional.empty();
@@ -25,10 +25,14 @@ public final class Fuzzing {
         }
     }
 
-    /** @param promise in words, without what was parsed */
+    /**
+     * Fails unless an invariant holds.
+     *
+     * @param promise a description of the invariant, without the parsed input
+     */
     public static void require(boolean kept, String promise) {
         if (!kept) {
-            throw new AssertionError("it does not hold that " + promise);
+            throw new AssertionError("invariant violated: " + promise);
         }
     }
 }

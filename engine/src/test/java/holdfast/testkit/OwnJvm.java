@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** For what a JVM can be told only when it starts. */
+/** Runs a class in a separate JVM, for settings that can only be applied at startup. */
 public final class OwnJvm {
 
     private static final String JAVA =
@@ -15,17 +15,17 @@ public final class OwnJvm {
 
     private OwnJvm() {}
 
-    /** The lines that a class of the tests prints. */
+    /** Runs a test class with a JVM option and returns its output lines. */
     public static List<String> run(String option, Class<?> main, String... arguments) throws IOException {
         return run(List.of(JAVA, option), main, arguments);
     }
 
-    /** The same where it may have so many files open. */
+    /** Runs a test class with a limit on open files. */
     public static List<String> withFiles(int most, Class<?> main, String... arguments) throws IOException {
         return run(List.of("prlimit", "--nofile=" + most, JAVA), main, arguments);
     }
 
-    /** The same with an environment variable, given as {@code NAME=value}. */
+    /** Runs a test class with an environment variable, given as {@code NAME=value}. */
     public static List<String> withVariable(String variable, Class<?> main, String... arguments) throws IOException {
         return run(List.of("env", variable, JAVA), main, arguments);
     }

@@ -22,7 +22,7 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Certificates for tests, with the names that Proxmox gives them. */
+/** Test certificates with the distinguished names that Proxmox VE uses. */
 public final class Pem {
 
     /** The subject of a cluster's CA. */
@@ -31,20 +31,20 @@ public final class Pem {
     private Pem() {}
 
     /**
-     * A certificate, PEM, valid for two years until {@code end}.
+     * Returns a PEM certificate that is valid for the two years before {@code end}.
      *
-     * @param names its subject alternative names, of hosts and addresses
+     * @param names the subject alternative names: host names and addresses
      */
     public static String certificate(String subject, String issuer, Instant end, String... names) {
         return certificate(subject, issuer, Duration.ofDays(730), end, names);
     }
 
-    /** A node's, valid for so long and until then. */
+    /** Returns a node certificate with the given validity period and expiry. */
     public static String lasting(Duration validity, Instant end) {
         return certificate("CN=pve1", "CN=Some ACME CA", validity, end);
     }
 
-    /** A root of somebody's own until {@code end}, and a certificate that it made. */
+    /** Returns a private root CA and a certificate issued by it, both expiring at {@code end}. */
     public static List<String> rootAndNode(String root, Instant end, String... names) {
         KeyPair key = key();
         return List.of(
@@ -100,12 +100,12 @@ public final class Pem {
         }
     }
 
-    /** A node's certificate, made by the cluster's CA. */
+    /** Returns a node certificate issued by the cluster CA. */
     public static String node(Instant end) {
         return certificate("OU=PVE Cluster Node,O=Proxmox Virtual Environment,CN=pve1", AUTHORITY, end);
     }
 
-    /** The CA's own. */
+    /** Returns the cluster CA certificate. */
     public static String authority(Instant end) {
         return certificate(AUTHORITY, AUTHORITY, end);
     }

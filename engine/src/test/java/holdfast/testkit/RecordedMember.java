@@ -11,14 +11,16 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** A member of a cluster that answers what the genuine corosync said in a recorded state: {@code corosync/STATE}. */
+/** A cluster member that replays real corosync output recorded in {@code corosync/STATE}. */
 public final class RecordedMember {
 
     private RecordedMember() {}
 
     /**
+     * Returns the output of a member in a recorded state.
+     *
      * @param state such as {@code device-ffsplit} or {@code debian13/quorate}
-     * @param name of the member that was asked, as it calls itself
+     * @param name the node name of the recorded member
      */
     public static FakeSource of(String state, String name) {
         String quorum = read(state, "corosync-quorumtool-s.txt").orElse("");

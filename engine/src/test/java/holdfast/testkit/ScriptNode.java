@@ -21,7 +21,7 @@ public final class ScriptNode {
         this.root = root;
     }
 
-    /** Writes a file. {@code @ROOT@} in the text stands for the directory. */
+    /** Writes a file. {@code @ROOT@} in the text is replaced with the directory. */
     public ScriptNode file(String path, String text) {
         try {
             Path file = Path.of(root + path);
@@ -52,7 +52,7 @@ public final class ScriptNode {
         return this;
     }
 
-    /** The output of all commands of a probe. */
+    /** Returns the output of all commands of a probe. */
     public FakeSource read(Probe<?> probe) {
         FakeSource source = new FakeSource();
         probe.commands().distinct().forEach(command -> source.gives(command.name(), run(command)));

@@ -5,17 +5,26 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** Output of genuine Proxmox VE commands, byte for byte: {@code transcripts/STATE/COMMAND.stdout}. */
+/** Output of real Proxmox VE commands, byte for byte: {@code transcripts/STATE/COMMAND.stdout}. */
 public final class Transcripts {
 
     private Transcripts() {}
 
-    /** @param name such as {@code quorate/corosync-quorumtool-s.stdout} */
+    /**
+     * Reads a transcript.
+     *
+     * @param name such as {@code quorate/corosync-quorumtool-s.stdout}
+     */
     public static String read(String name) {
         return resource("/transcripts/" + name);
     }
 
-    /** @param name such as {@code quorate/corosync-cfgtool-s.txt}: a state and a file of {@code corosync/README.md} */
+    /**
+     * Reads a corosync recording.
+     *
+     * @param name such as {@code quorate/corosync-cfgtool-s.txt}: a state and a file listed in
+     *     {@code corosync/README.md}
+     */
     public static String corosync(String name) {
         return resource("/corosync/" + name);
     }

@@ -1,4 +1,4 @@
-/** The test kit: sets a check before a fake node and says in one line what must come out. */
+/** The test kit: evaluates a check against a fake node and asserts the result in one line. */
 @NullMarked
 package holdfast.testkit;
 

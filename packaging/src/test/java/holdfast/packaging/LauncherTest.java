@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A start with a cache says what one without says, whatever has become of the cache. */
+/** The launcher produces the same output with and without a cache, even if the cache is damaged. */
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LauncherTest {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
-    /** A checkout, as far as the launcher needs one. */
+    /** A minimal checkout with the files that the launcher needs. */
     @TempDir
     private static Path checkout = Path.of("");
 
@@ -78,7 +78,7 @@ final class LauncherTest {
         assertThat(made.resolve("sqlite")).isNotEmptyFile();
     }
 
-    /** Each test has a copy that it may damage. */
+    /** Each test gets a copy that it may damage. */
     @BeforeEach
     void copyIt() throws IOException {
         cache = Files.createTempDirectory(checkout, "caches").resolve(made.getFileName());
@@ -95,7 +95,7 @@ final class LauncherTest {
     }
 
     @Test
-    void whatNeedsNoJavaIsWhatJavaSays() throws IOException, InterruptedException {
+    void cachedVersionAndHelpMatchJavaOutput() throws IOException, InterruptedException {
         for (String question : List.of("--version", "--help", "-V", "-h")) {
             Ended fresh = start("", Map.of("HOLDFAST_CACHE", "none"), question);
             assertThat(start("", cached(), question)).as(question).isEqualTo(fresh);
@@ -104,7 +104,7 @@ final class LauncherTest {
     }
 
     @Test
-    void aDamagedCacheIsNotMissed() throws IOException, InterruptedException {
+    void damagedCacheDoesNotChangeOutput() throws IOException, InterruptedException {
         Ended expected = start("", Map.of("HOLDFAST_CACHE", "none"), "checks");
         assertThat(expected.code()).isZero();
         assertThat(start("", cached(), "checks")).isEqualTo(expected);
@@ -117,20 +117,20 @@ final class LauncherTest {
     }
 
     @Test
-    void aCacheOfSomebodyElsesIsNotUsed() throws IOException, InterruptedException {
+    void untrustedCacheIsIgnored() throws IOException, InterruptedException {
         assumeThat(Files.getAttribute(checkout, "unix:uid"))
-                .as("only root gives files away")
+                .as("only root can change file ownership")
                 .isEqualTo(0);
         Files.writeString(cache.resolve("version"), "planted\n");
         assertThat(start("", cached(), "--version").out()).isEqualTo("planted\n");
         Files.setAttribute(cache, "unix:uid", 65534);
         assertThat(start("", cached(), "--version").out()).startsWith("holdfast ");
-        // Nor one that a link leads to, however it belongs to us.
+        // A cache behind a symbolic link is also ignored, even if the current user owns it.
         Files.setAttribute(cache, "unix:uid", 0);
         Path elsewhere = Files.move(cache, cache.resolveSibling("elsewhere"));
         Files.createSymbolicLink(cache, elsewhere);
         assertThat(start("", cached(), "--version").out()).startsWith("holdfast ");
-        // Nor one in a directory where everybody may exchange it.
+        // So is a cache in a world-writable directory.
         Files.delete(cache);
         Files.move(elsewhere, cache);
         Files.setPosixFilePermissions(cache.getParent(), PosixFilePermissions.fromString("rwxrwxrwx"));
@@ -138,9 +138,9 @@ final class LauncherTest {
     }
 
     @Test
-    void withoutRoomForACacheItWorks() throws IOException, InterruptedException {
+    void launcherWorksWithoutSpaceForCache() throws IOException, InterruptedException {
         Ended expected = start("", Map.of("HOLDFAST_CACHE", "none"), "checks");
-        // No file may grow beyond a megabyte, as on a full disk.
+        // Limit files to one megabyte to simulate a full disk.
         Path empty = Files.createTempDirectory(checkout, "empty");
         Ended made = start("ulimit -f 2048; ", Map.of("HOLDFAST_CACHE", empty.toString()), "--make-cache");
         assertThat(made.code()).isNotZero();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The packages, made twice, and their life on Debian 12 and 13 without a Java: installed, used, upgraded, removed. */
+/** The packages are reproducible and can be installed, used, upgraded and removed on Debian 12 and 13 without Java. */
 @Tag("containers")
 @Tag("exhaustive")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -37,7 +37,7 @@ final class PackageTest {
                 new ProcessBuilder(command).directory(ROOT.toFile()).redirectErrorStream(true);
         builder.environment().put("HOLDFAST_JAR", "cli/target/holdfast.jar");
         builder.environment().put("DOCKER_BUILDKIT", "0");
-        // lintian looks at the address, and who commits here may have none that it likes.
+        // lintian validates the address, and the committer's may not be acceptable.
         builder.environment().put("DEBEMAIL", "packages@example.org");
         Process process = builder.start();
         process.getOutputStream().close();
@@ -67,7 +67,7 @@ final class PackageTest {
         }
         Files.move(first.get(0), packages.resolve("holdfast.tar.gz"));
         Files.move(first.get(1), packages.resolve("new.deb"));
-        // The same as an older version, to be upgraded.
+        // The same package with an older version number, for the upgrade test.
         Path old = packages.resolve("old");
         run(List.of("dpkg-deb", "-R", packages.resolve("new.deb").toString(), old.toString()));
         Path control = old.resolve("DEBIAN/control");
@@ -87,7 +87,7 @@ final class PackageTest {
 
     @Test
     @Tag("lintian")
-    void lintianHasNoError() throws IOException, InterruptedException {
+    void lintianReportsNoErrors() throws IOException, InterruptedException {
         run(List.of(
                 "lintian",
                 "--allow-root",
@@ -98,7 +98,7 @@ final class PackageTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void itIsInstalledUsedUpgradedAndRemoved(Release release) throws IOException {
+    void packageCanBeInstalledUsedUpgradedAndRemoved(Release release) throws IOException {
         try (RealCluster lab = RealCluster.apart(2, release)
                 .readable(packages, Path.of("/packages"))
                 .start()) {
@@ -148,8 +148,8 @@ final class PackageTest {
     }
 
     @Test
-    void aContainerOfItRunsTheDemoWithoutANetwork() throws IOException, InterruptedException {
-        // What the practice nodes are made of is here already.
+    void containerImageRunsDemoWithoutNetwork() throws IOException, InterruptedException {
+        // The base image of the simulated nodes is already available locally.
         String tag = "holdfast-package-test";
         run(List.of(
                 "docker",

@@ -1,4 +1,4 @@
-/** What is installed, on machines without a Java. */
+/** Tests of the installed program, on machines without Java. */
 @NullMarked
 package holdfast.packaging;
 

@@ -1,68 +1,68 @@
 package holdfast.lab.access;
 
-/** What can be wrong with who may do what; {@link LargeAccess} has every one of them, and says where. */
+/** Access control faults. {@link LargeAccess} contains each of them and lists the affected objects. */
 public enum AccessFault {
-    /** A token of {@code root@pam}: its full id. */
+    /** A token of {@code root@pam}. Identified by the full token ID. */
     ROOT_TOKEN,
-    /** A token that has all rights of its user, {@code privsep} 0: its full id. */
+    /** A token with all of its user's permissions ({@code privsep} 0). Identified by the full token ID. */
     TOKEN_WITHOUT_SEPARATION,
-    /** A token that never ends: its full id. */
+    /** A token that never expires. Identified by the full token ID. */
     TOKEN_WITHOUT_EXPIRY,
-    /** A token that ends within three days: its full id. */
+    /** A token that expires within three days. Identified by the full token ID. */
     TOKEN_EXPIRING_SOON,
-    /** A token that has ended and is still there: its full id. */
+    /** An expired token that still exists. Identified by the full token ID. */
     TOKEN_EXPIRED,
-    /** A token whose secret is more than a year old, by what its comment says: its full id. */
+    /** A token whose secret is over a year old, according to its comment. Identified by the full token ID. */
     TOKEN_NOT_ROTATED,
-    /** A token whose comment names no owner: its full id. */
+    /** A token whose comment has no owner. Identified by the full token ID. */
     TOKEN_WITHOUT_OWNER,
-    /** A token whose comment names no purpose: its full id. */
+    /** A token whose comment has no purpose. Identified by the full token ID. */
     TOKEN_WITHOUT_PURPOSE,
-    /** A token of {@code user.cfg} that has no secret in {@code token.cfg}: its full id. */
+    /** A token in {@code user.cfg} without a secret in {@code token.cfg}. Identified by the full token ID. */
     TOKEN_WITHOUT_SECRET,
-    /** A secret in {@code token.cfg} whose token is gone: the token's full id. */
+    /** A secret in {@code token.cfg} whose token no longer exists. Identified by the full token ID. */
     SECRET_WITHOUT_TOKEN,
     /**
-     * Administrator, or a role with {@code Permissions.Modify}, {@code Sys.Modify} or {@code Realm.Allocate}, on
-     * {@code /} for anybody but {@link LargeAccess#administrators}: the subject as an ACL line has it.
+     * Administrator, or a role with {@code Permissions.Modify}, {@code Sys.Modify} or {@code Realm.Allocate}, granted
+     * on {@code /} to a subject not in {@link LargeAccess#administrators}. Identified by the ACL subject.
      */
     ADMINISTRATOR_ON_ROOT,
-    /** An ACL line for somebody who is gone, as that line names it, or for a pool that is gone, as a path. */
+    /** An ACL entry for a deleted subject or pool. Identified by the ACL subject or the pool's path. */
     ORPHANED_ACL,
-    /** Rights on one guest after the other where a pool would do: the subject. */
+    /** Permissions on individual guests instead of a pool. Identified by the subject. */
     SINGLE_GUESTS,
-    /** Enabled, not expired, no right anywhere: the user. */
+    /** An enabled, unexpired user without any permissions. Identified by the user. */
     USER_WITHOUT_RIGHTS,
-    /** Enabled, not expired, in no line of any log: the user. */
+    /** An enabled, unexpired user that appears in no log. Identified by the user. */
     USER_NEVER_USED,
-    /** Enabled, and over: the user. */
+    /** An expired user that is still enabled. Identified by the user. */
     USER_EXPIRED,
-    /** Administrator on {@code /} with no second factor that is switched on: the user. */
+    /** An administrator on {@code /} without an enabled second factor. Identified by the user. */
     ADMINISTRATOR_WITHOUT_SECOND_FACTOR,
-    /** A realm that lets its users in with a password alone, and could ask for more: the realm. */
+    /** A realm that supports TFA but allows password-only logins. Identified by the realm. */
     REALM_WITHOUT_ENFORCED_TFA,
-    /** A second factor that is switched on, and no recovery key that is left: the user. */
+    /** An enabled second factor with no recovery keys left. Identified by the user. */
     NO_RECOVERY_KEYS,
-    /** Locked out by wrong second factors: the user. */
+    /** A user locked out after failed TFA attempts. Identified by the user. */
     TFA_LOCKED,
-    /** {@code root@pam} works day by day: the address that it comes from. */
+    /** {@code root@pam} is used for daily work. Identified by the source address. */
     ROOT_FOR_DAILY_WORK,
-    /** A role of the cluster's own that nobody has: its name. */
+    /** A custom role that is not assigned. Identified by the role. */
     UNUSED_ROLE,
-    /** A role with a privilege that this release does not know: its name. */
+    /** A role with a privilege that this release does not support. Identified by the role. */
     UNKNOWN_PRIVILEGE,
-    /** An account that does not look like one person's: the user. */
+    /** An account that appears to be shared. Identified by the user. */
     SHARED_ACCOUNT,
-    /** A directory that is asked in the clear: the realm. */
+    /** A directory that is queried without TLS. Identified by the realm. */
     REALM_WITHOUT_TLS,
-    /** A directory whose certificate nobody verifies: the realm. */
+    /** A directory whose certificate is not verified. Identified by the realm. */
     REALM_WITHOUT_VERIFICATION,
-    /** WebAuthn is set up for a name that the nodes' certificates do not have: that name. */
+    /** WebAuthn is configured for a name that is not in the nodes' certificates. Identified by that name. */
     WEBAUTHN_FOR_ANOTHER_NAME,
-    /** {@code NoAccess} that a grant further down defeats: the subject. */
+    /** {@code NoAccess} that is overridden by a grant on a deeper path. Identified by the subject. */
     NO_ACCESS_DEFEATED,
-    /** May give himself more than he has: the user. */
+    /** A user that can escalate their own privileges. Identified by the user. */
     MAY_RAISE_OWN_RIGHTS,
-    /** A tenant's member with a right outside of the tenant's pools and storages: the user. */
+    /** A tenant member with permissions outside the tenant's pools and storages. Identified by the user. */
     OUTSIDE_OF_TENANT
 }

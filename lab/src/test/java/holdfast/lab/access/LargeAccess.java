@@ -18,12 +18,12 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * A cluster that many people and programs use: 200 users, 60 tokens, groups, nested pools, five realms, and at least one
- * instance of every {@link AccessFault}. Whoever is not named as a culprit gives no cause: tokens that are separated, end in
- * 45 to 85 days, are younger than 60 days and say whose they are and what for; users with a right, a line in the log and,
- * where their realm knows passwords, a second factor with recovery keys.
+ * The access configuration of a large cluster: 200 users, 60 tokens, groups, nested pools, five realms, and at least
+ * one instance of every {@link AccessFault}. Everything not listed as a culprit is compliant. Such tokens are
+ * privilege-separated, expire in 45 to 85 days, are less than 60 days old, and record their owner and purpose. Such
+ * users have a permission, a log entry and, in password realms, a second factor with recovery keys.
  *
- * <p>The same moment gives the same files, byte for byte.
+ * <p>The same instant always produces identical files.
  */
 public final class LargeAccess {
 
@@ -31,13 +31,13 @@ public final class LargeAccess {
 
     public static final int TOKENS = 60;
 
-    /** In every planted secret, so that a test can look for it wherever it must not be. */
+    /** The marker in every planted secret, so that tests can search for leaks. */
     public static final String SECRET = AccessFiles.SECRET;
 
     /**
-     * Somebody who has a share of the cluster and nothing else.
+     * A tenant, which is restricted to its own pools and storages.
      *
-     * @param group whose members belong to it
+     * @param group the group of the tenant's users
      */
     public record Tenant(String name, String group, List<String> pools, List<String> storages) {
         public Tenant {
@@ -54,7 +54,7 @@ public final class LargeAccess {
             "ahrens", "brandt", "claus", "decker", "ebert", "frank", "gruber", "hansen", "ivens", "jung", "kraus",
             "lorenz");
 
-    /** The groups of people who work here, and what they may do where. */
+    /** The staff groups. */
     private static final List<String> TEAMS = List.of("operators", "web", "database", "backup");
 
     private static final String OFFICE = "198.51.100.";
@@ -72,10 +72,10 @@ public final class LargeAccess {
     }
 
     /**
-     * Works out the files.
+     * Generates the files.
      *
-     * @param now the moment that ends, ages and log lines are seen from
-     * @param release of Proxmox VE, 8 or 9: it decides which privileges are known
+     * @param now the reference time for expiry dates, ages and log entries
+     * @param release the Proxmox VE release, 8 or 9, which determines the valid privileges
      */
     public static LargeAccess at(Instant now, int release) {
         if (release != 8 && release != 9) {
@@ -93,24 +93,24 @@ public final class LargeAccess {
         return access;
     }
 
-    /** Who may be an administrator, for a policy. */
+    /** Returns the approved administrators, for use in a policy. */
     public Set<String> administrators() {
         return Set.of("root@pam", "anna.admin@pve");
     }
 
-    /** The tenants, for a policy. */
+    /** Returns the tenants, for use in a policy. */
     public List<Tenant> tenants() {
         return List.of(
                 new Tenant("acme", "tenant-acme", List.of("acme"), List.of("acme-disks")),
                 new Tenant("umbra", "tenant-umbra", List.of("umbra", "umbra/test"), List.of("umbra-disks")));
     }
 
-    /** Who or what has a fault; see each fault for how it is named. */
+    /** Returns the objects that have a fault. Each fault documents how they are identified. */
     public Set<String> culprits(AccessFault fault) {
         return Set.copyOf(culprits.getOrDefault(fault, new TreeSet<>()));
     }
 
-    /** The files by their paths on a node: what a cluster shares below {@code /etc/pve}, and a node's own access log. */
+    /** Returns the files by path: the shared files under {@code /etc/pve} and the node's access log. */
     public SortedMap<String, String> files() {
         SortedMap<String, String> all = new TreeMap<>();
         all.put("/etc/pve/user.cfg", files.userCfg());
@@ -202,7 +202,7 @@ public final class LargeAccess {
         return IntStream.range(first, first + count).boxed().toList();
     }
 
-    /** Whoever uses the web interface: a user of a team, with a second factor where passwords are asked for. */
+    /** Adds a web interface user, optionally in a team, with a second factor if the realm uses passwords. */
     private void person(String id, Optional<String> team) {
         String[] name = id.substring(0, id.indexOf('@')).split("\\.");
         String last = name.length > 1 ? capital(name[1]) : "";
@@ -227,7 +227,7 @@ public final class LargeAccess {
                                 AccessFiles.recovery(id, in(-200), recoveryKeys)));
     }
 
-    /** A line for the web interface, somewhere in the last six days, from an address of its own. */
+    /** Logs a web interface request from a separate address, at a random time in the last six days. */
     private void used(String who) {
         addresses = addresses % 200 + 1;
         files.logged(
@@ -282,7 +282,7 @@ public final class LargeAccess {
         files.right("/pool/prod", "PoolKeeper", "delia.delegate@pve");
         person("uma.useradmin@pve", Optional.empty());
         files.right("/access", "PVEUserAdmin", "uma.useradmin@pve");
-        // Sys.Modify reaches /access, and whoever has it there may write any role of the cluster's own anew.
+        // Sys.Modify propagates to /access, where it allows redefining any custom role.
         culprit(AccessFault.MAY_RAISE_OWN_RIGHTS, "kurt.keeper@pve", "delia.delegate@pve", "uma.useradmin@pve");
     }
 
@@ -333,7 +333,7 @@ public final class LargeAccess {
         files.user("xenia.expired@pve", true, in(-30), "Xenia", "Expired", "", "left: last month");
         files.group("database", "xenia.expired@pve");
         culprit(AccessFault.USER_EXPIRED, "xenia.expired@pve");
-        // Switched off, with a right and without a line in the log: no fault.
+        // A disabled user with a permission and no log entry is not a fault.
         files.user("gregor.gone@pve", false, 0, "Gregor", "Gone", "", "on leave");
         files.group("database", "gregor.gone@pve");
 
@@ -355,7 +355,7 @@ public final class LargeAccess {
         culprit(AccessFault.NO_ACCESS_DEFEATED, "@contractors");
     }
 
-    /** The words that a token's comment has by convention. */
+    /** Returns a token comment in the conventional format. */
     private String comment(String owner, String purpose, int daysOld) {
         LocalDate created = LocalDate.ofInstant(now.minus(Duration.ofDays(daysOld)), ZoneOffset.UTC);
         return (owner + " " + purpose + " created=" + created).strip();
@@ -379,7 +379,7 @@ public final class LargeAccess {
                 Integer.toString(random.nextInt(300, 900)));
     }
 
-    /** A token with the right that it needs, for itself and for its user. */
+    /** Adds a token and grants the required role to the token and its user. */
     private void program(int number, String name, long expires, boolean separated, String comment) {
         String user = service(number);
         files.token(user, name, expires, separated, comment);
@@ -407,7 +407,7 @@ public final class LargeAccess {
         program(4, "soon", in(3), true, described(20));
         culprit(AccessFault.TOKEN_EXPIRING_SOON, "svc-04@pve!soon");
         program(5, "old", in(-10), true, described(50));
-        // Somebody took the number of seconds for a duration: a token that ended in 1971.
+        // The timestamp was mistaken for a duration, so the token expired in 1971.
         program(5, "one-year", 31536000, true, described(50));
         culprit(AccessFault.TOKEN_EXPIRED, "svc-05@pve!old", "svc-05@pve!one-year");
         program(6, "ancient", in(60), true, described(400));
@@ -430,7 +430,7 @@ public final class LargeAccess {
         for (int number = 1; files.tokenCount() < TOKENS; number++) {
             program(number, "second", in(45 + random.nextInt(40)), true, described(random.nextInt(60)));
         }
-        // Somebody guesses.
+        // A brute-force attempt.
         for (int i = 0; i < 40; i++) {
             files.logged(now.minusSeconds(7200 - i * 5L), "203.0.113.66", "-", "GET /api2/json/version", 401, "-");
         }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The large cluster has what it says it has; every culprit is found in the files by a look that shares no code. */
+/** Finds every declared fault of the large cluster in its files, using independent code. */
 final class LargeAccessTest {
 
     private static final Instant NOW = Instant.parse("2026-10-01T12:00:00Z");
@@ -25,7 +25,7 @@ final class LargeAccessTest {
         return access.files().getOrDefault(path, "");
     }
 
-    /** The fields of the records of one kind. */
+    /** Returns the fields of all records of one kind. */
     private List<List<String>> records(String kind) {
         return file("/etc/pve/user.cfg")
                 .lines()
@@ -53,7 +53,7 @@ final class LargeAccessTest {
     }
 
     @Test
-    void twoHundredUsersAndSixtyTokens() {
+    void clusterHas200UsersAnd60Tokens() {
         assertThat(records("user")).hasSize(LargeAccess.USERS);
         assertThat(records("token")).hasSize(LargeAccess.TOKENS);
         assertThat(ids("user")).hasSize(LargeAccess.USERS);
@@ -64,18 +64,18 @@ final class LargeAccessTest {
     }
 
     @Test
-    void theSameMomentGivesTheSameFiles() {
+    void sameInstantProducesSameFiles() {
         assertThat(LargeAccess.at(NOW, 8).files()).isEqualTo(access.files());
     }
 
     @ParameterizedTest
     @EnumSource(AccessFault.class)
-    void everyFaultHasACulprit(AccessFault fault) {
+    void everyFaultHasInstance(AccessFault fault) {
         assertThat(access.culprits(fault)).isNotEmpty();
     }
 
     @Test
-    void tokensAreAsTheCulpritsSay() {
+    void tokensMatchDeclaredFaults() {
         assertThat(tokensWith(token -> token.get(1).startsWith("root@pam!")))
                 .isEqualTo(access.culprits(AccessFault.ROOT_TOKEN));
         assertThat(tokensWith(token -> token.get(2).equals("0")))
@@ -108,7 +108,7 @@ final class LargeAccessTest {
     }
 
     @Test
-    void aclsAreAsTheCulpritsSay() {
+    void aclsMatchDeclaredFaults() {
         Set<String> known = ids("user");
         known.addAll(ids("token"));
         ids("group").forEach(group -> known.add("@" + group));
@@ -140,7 +140,7 @@ final class LargeAccessTest {
     }
 
     @Test
-    void usersAreAsTheCulpritsSay() {
+    void usersMatchDeclaredFaults() {
         List<List<String>> active = records("user").stream()
                 .filter(user -> user.get(2).equals("1") && user.get(3).equals("0"))
                 .toList();
@@ -165,7 +165,7 @@ final class LargeAccessTest {
     }
 
     @Test
-    void theLogIsInTheFormOfPveproxyAndInOrder() {
+    void accessLogUsesPveproxyFormat() {
         assertThat(file("/var/log/pveproxy/access.log").lines())
                 .allMatch(Pattern.compile("::ffff:[0-9.]+ - \\S+ \\[\\d\\d/\\d\\d/2026:\\d\\d:\\d\\d:\\d\\d \\+0000\\]"
                                 + " \"[A-Z]+ /api2/\\S+ HTTP/1\\.1\" \\d{3} (\\d+|-)")

@@ -26,13 +26,13 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Users, tokens, rights and the API of the practice nodes are as recorded from genuine ones, and keep their state. */
+/** Users, tokens, permissions and the API of simulated nodes match recordings from real nodes and retain state. */
 @Tag("containers")
 @Tag("exhaustive")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LabAccessTest {
 
-    /** What is asked of the node, by the name of what the genuine one answered on standard output. */
+    /** Commands, keyed by the name of the standard output recorded on a real node. */
     private static final Map<String, String> ASKED = new LinkedHashMap<>();
 
     static {
@@ -62,7 +62,7 @@ final class LabAccessTest {
         ASKED.put("domains-cfg", "cat /etc/pve/domains.cfg");
     }
 
-    /** What is refused, by the name of what the genuine one said on standard error; all of it with exit code 255. */
+    /** Commands that fail with exit code 255, keyed by the name of the standard error recorded on a real node. */
     private static final Map<String, String> REFUSED = Map.of(
             "pveum-acl-bad-role", "pveum acl modify / --roles NoSuch --users alice@pve",
             "pveum-add-dup-token", "pveum user token add root@pam auto",
@@ -99,7 +99,7 @@ final class LabAccessTest {
         }
     }
 
-    /** The genuine programs list in the order of a Perl hash: another one in every run. */
+    /** The real programs list entries in Perl hash order, which differs on every run. */
     private static List<String> inAnyOrder(String said) {
         return Arrays.stream(said.strip().replaceAll("^\\[|\\]$", "").split("(?<=\\}),(?=\\{)"))
                 .sorted()
@@ -108,11 +108,11 @@ final class LabAccessTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void whatIsAskedIsAnsweredAsTheGenuineOneDid(Release release) {
+    void commandOutputMatchesRealNode(Release release) {
         try (RealCluster other = RealCluster.standalone(1, release)) {
             RealNode fresh = other.node("pve1");
             if (release == Release.TRIXIE) {
-                // The recording was made without the module for second factors.
+                // The recording was made without the TFA module.
                 fresh.sh("rm /etc/pve/priv/tfa.cfg");
             }
             String everything = ASKED.entrySet().stream()
@@ -164,9 +164,9 @@ final class LabAccessTest {
         return node.readFile("/etc/pve/user.cfg");
     }
 
-    /** Perl writes a byte for each letter of Latin-1, and the whole file as UTF-8 as soon as one letter is beyond it. */
+    /** Perl writes one byte per Latin-1 character, but the entire file as UTF-8 if any character is outside Latin-1. */
     @Test
-    void namesAreWrittenAsPerlWritesThem() {
+    void namesAreEncodedAsPerlEncodesThem() {
         String letters =
                 "LC_ALL=C.UTF-8 pveum user add %s@pve; grep -a '^user:.*rn@pve' /etc/pve/user.cfg | od -An -tx1";
         assertThat(node.sh(letters.formatted("j\u00f8rn"))).contains("6a f8 72 6e");
@@ -176,7 +176,7 @@ final class LabAccessTest {
     }
 
     @Test
-    void whatIsWrittenStays() {
+    void changesArePersisted() {
         String before = userCfg();
         node.sh("pveum user add stay@pve --comment 'owner=ops: 100% true' --groups ops --password long-enough-1");
         String secret = lab.token("stay@pve", "ci", "--expire 1999999999", "--comment 'owner=ops purpose=test'");
@@ -206,7 +206,7 @@ final class LabAccessTest {
                         no such token 'ci' for user 'stay@pve'
                         """));
         assertThat(node.readFile("/etc/pve/priv/token.cfg")).doesNotContain("stay@pve");
-        // As on a genuine node the ACL entry of the token stays, until somebody else writes.
+        // As on a real node, the token's ACL entry remains until the next write.
         assertThat(userCfg())
                 .contains("acl:1:/pool/stay:stay@pve,stay@pve!ci:Watch:\n")
                 .doesNotContain("token:stay@pve");
@@ -227,14 +227,14 @@ final class LabAccessTest {
     }
 
     @Test
-    void theApiLetsATokenDoWhatItMayAndWritesDownWhoDidIt() {
+    void apiEnforcesTokenPermissionsAndLogsRequests() {
         node.sh("mkdir -p /etc/pve/nodes/pve1/qemu-server && for id in 100 101; do"
                 + " echo name: vm$id > /etc/pve/nodes/pve1/qemu-server/$id.conf; done");
         node.sh("pveum user add api@pve && pveum pool add api && pveum pool modify api --vms 100");
         String right = shown("api@pve!ci", lab.token("api@pve", "ci"));
         assertThat(node.ask(right, "GET", "/access/permissions").body()).isEqualTo("{\"data\":{}}");
         node.sh("pveum acl modify /pool/api --tokens 'api@pve!ci' --roles PVEVMUser");
-        // Only the token: the user has nothing, so there is nothing to have in common.
+        // Only the token has a role. Its user has none, so the intersection is empty.
         assertThat(node.ask(right, "GET", "/access/permissions").body()).isEqualTo("{\"data\":{}}");
         node.sh("pveum acl modify /pool/api --users api@pve --roles PVEVMUser");
 
@@ -267,7 +267,7 @@ final class LabAccessTest {
     }
 
     @Test
-    void theApiTellsNobodyWhyATokenWasRefusedAndTellsItsJournal() {
+    void apiLogsTokenRejectionReasonOnlyToJournal() {
         node.sh("pveum user add out@pve");
         String secret = lab.token("out@pve", "ci");
         String old = lab.token("out@pve", "old", "--expire 31536000");
@@ -302,7 +302,7 @@ final class LabAccessTest {
     }
 
     @Test
-    void aPasswordOpensASessionAndAWrongOneIsLoggedByPvedaemon() {
+    void passwordOpensSessionAndFailedLoginIsLogged() {
         node.sh(
                 "pveum user add log@pve --password correct-horse && pveum acl modify / --users log@pve --roles PVEAuditor");
         RealNode.Answer in = node.ask(Map.of(), "POST", "/access/ticket", "username=log%40pve&password=correct-horse");
@@ -311,7 +311,7 @@ final class LabAccessTest {
         assertThat(ticket.find()).isTrue();
         Map<String, String> cookie = Map.of("Cookie", "PVEAuthCookie=" + ticket.group(1));
         assertThat(node.ask(cookie, "GET", "/cluster/status", "").status()).isEqualTo(200);
-        // Whoever changes something shows that it is no other page's doing.
+        // Write requests require a CSRF token.
         assertThat(node.ask(cookie, "POST", "/nodes/pve1/qemu/100/status/start", "")
                         .status())
                 .isEqualTo(401);
@@ -336,7 +336,7 @@ final class LabAccessTest {
     }
 
     @Test
-    void withoutQuorumNothingIsWrittenAndEverythingIsRead() {
+    void nodeWithoutQuorumAllowsReadsAndRejectsWrites() {
         RealCluster cluster = SharedCluster.fresh(Release.BOOKWORM);
         RealNode first = cluster.node("pve1");
         cluster.shortenDelays();
@@ -358,7 +358,7 @@ final class LabAccessTest {
     }
 
     @Test
-    void aHardenedNodeHasHealthyUsersAndALargeClusterItsFaults() {
+    void hardenedAndLargeAccessConfigurationsLoad() {
         try (RealCluster other = RealCluster.standalone(1, Release.TRIXIE)) {
             RealNode healthy = other.node("pve1");
             other.harden();
@@ -384,7 +384,7 @@ final class LabAccessTest {
             assertThat(healthy.sh("pvesh get /access/tfa --output-format json"))
                     .contains("\"totp-locked\":1")
                     .doesNotContain(LargeAccess.SECRET);
-            // Written anew it is what it was, but for what the genuine one drops too.
+            // Rewriting the file only drops the entries that Proxmox VE also drops.
             String before = healthy.readFile("/etc/pve/user.cfg");
             healthy.sh("pveum role add Passing --privs VM.Audit && pveum role delete Passing");
             assertThat(healthy.readFile("/etc/pve/user.cfg"))

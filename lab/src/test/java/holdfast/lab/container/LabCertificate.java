@@ -26,7 +26,7 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A certificate and its key as PEM, with any validity: Debian 12's openssl cannot write one that has ended. */
+/** A PEM certificate and key with any validity period. Debian 12's openssl cannot create an expired certificate. */
 record LabCertificate(String certificate, String key) {
 
     static LabCertificate selfSigned(String host, String address, int fromDays, int toDays) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** The practice cluster behaves as the genuine one was seen to; the tests go on from one another. */
+/** The simulated cluster matches the observed behavior of a real one. Each test builds on the previous ones. */
 @Tag("containers")
 @Tag("exhaustive")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -40,7 +40,7 @@ final class LabClusterTest {
 
     @Test
     @Order(1)
-    void sshdAnswersOnEveryNodesOwnAddress() throws IOException {
+    void sshdListensOnEveryNodeAddress() throws IOException {
         greetings();
     }
 
@@ -55,7 +55,7 @@ final class LabClusterTest {
 
     @Test
     @Order(2)
-    void nothingFailedOnTheWayUp() {
+    void noUnitFailsDuringBoot() {
         for (RealNode node : cluster.nodes()) {
             assertThat(node.sh("systemctl --failed --no-legend --plain")).isEmpty();
         }
@@ -63,7 +63,7 @@ final class LabClusterTest {
 
     @Test
     @Order(3)
-    void theThreeAgreeAndSaySoInEveryPlace() {
+    void allToolsReportSameMembership() {
         RealNode node = cluster.node("pve1");
         assertThat(node.sh("corosync-quorumtool -s")).contains("Quorate:          Yes", "Total votes:      3");
         assertThat(node.sh("pvecm status"))
@@ -89,7 +89,7 @@ final class LabClusterTest {
 
     @Test
     @Order(4)
-    void etcPveIsTheSameOnAllAndHasItsOwnersAndModes() {
+    void etcPveIsSharedWithCorrectOwnersAndModes() {
         cluster.node("pve1").writeFile("/etc/pve/priv/practice.txt", "hello\n");
         assertThat(cluster.node("pve2").readFile("/etc/pve/priv/practice.txt")).isEqualTo("hello\n");
         RealNode node = cluster.node("pve3");
@@ -112,7 +112,7 @@ final class LabClusterTest {
 
     @Test
     @Order(5)
-    void port8006IsPveproxysAndAnswers401WithACertificateOfTheClustersCa() {
+    void pveproxyReturns401WithClusterCaCertificate() {
         RealNode node = cluster.node("pve2");
         assertThat(node.sh("ss -ltnpH sport = :8006")).contains("*:8006", "((\"pveproxy worker\"", "(\"pveproxy\",");
         assertThat(node.sh(ASK_8006)).contains("CN = Proxmox Virtual Environment", "HTTP/1.1 401 No ticket");
@@ -128,7 +128,7 @@ final class LabClusterTest {
 
     @Test
     @Order(6)
-    void theClockIsSynchronisedWithASourceThatIsNotItself() {
+    void clockIsSynchronizedWithExternalSource() {
         for (RealNode node : cluster.nodes()) {
             assertThat(node.sh("chronyc -c tracking")).matches("(?s)[0-9A-F]{8},10\\.213\\.\\d+\\.250,4,.*,Normal\\n");
         }
@@ -136,7 +136,7 @@ final class LabClusterTest {
 
     @Test
     @Order(7)
-    void dpkgAndTheCommandsTellTheVersion() {
+    void dpkgAndCommandsReportVersion() {
         RealNode node = cluster.node("pve1");
         assertThat(node.sh("dpkg-query -W -f '${Version}\\n' pve-manager")).isEqualTo("8.4.21\n");
         assertThat(node.sh("pveversion")).startsWith("pve-manager/8.4.21/2606ac850d46da29 (running kernel: ");
@@ -151,7 +151,7 @@ final class LabClusterTest {
 
     @Test
     @Order(8)
-    void theFirewallIsOffUntilTheFileSaysOtherwise() {
+    void firewallIsDisabledByDefault() {
         RealNode node = cluster.node("pve1");
         assertThat(node.sh("pve-firewall status")).isEqualTo("Status: disabled/running\n");
         assertThat(node.sh("iptables -S INPUT")).isEqualTo("-P INPUT ACCEPT\n");
@@ -161,7 +161,7 @@ final class LabClusterTest {
 
     @Test
     @Order(9)
-    void hardenedTheRulesAreLoadedAndStillLetUsIn() throws IOException {
+    void hardeningLoadsRulesAndKeepsSshReachable() throws IOException {
         cluster.harden();
         RealNode node = cluster.node("pve1");
         String address = node.address();
@@ -187,7 +187,7 @@ final class LabClusterTest {
 
     @Test
     @Order(10)
-    void everybodyGetsInAsTheyShouldAndNobodyElse() throws IOException, InterruptedException {
+    void onlyAuthorizedUsersCanLogIn() throws IOException, InterruptedException {
         RealNode node = cluster.node("pve1");
         assertThat(ssh("ops", node, "sudo -n id -u")).isEqualTo(new Ran(0, "0\n", ""));
         assertThat(ssh("plain", node, "sudo -n true").exit()).isEqualTo(1);
@@ -208,7 +208,9 @@ final class LabClusterTest {
         assertThat(node.sh("sshd -T -C user=plain,host=x,addr=198.51.100.7")).contains("passwordauthentication yes");
     }
 
-    /** From every member to every member, itself included: with root's RSA key, and each one's pinned RSA host key. */
+    /**
+     * Connects from every member to every member, including itself, with root's RSA key and the pinned RSA host keys.
+     */
     private void membersReachEachOtherAsProxmoxDoes() {
         cluster.onEveryNode(from -> {
             assertThat(from.sh("cat /root/.ssh/config")).startsWith("Ciphers aes128-ctr,");
@@ -225,7 +227,7 @@ final class LabClusterTest {
         });
     }
 
-    /** With this machine's own OpenSSH client. */
+    /** Runs a command with this machine's OpenSSH client. */
     private Ran ssh(String user, RealNode node, String command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         "ssh",
@@ -250,7 +252,7 @@ final class LabClusterTest {
 
     @Test
     @Order(11)
-    void whatAFixLeansOnIsThere() {
+    void toolsRequiredByFixesAreAvailable() {
         RealNode node = cluster.node("pve1");
         assertThat(node.sh("timedatectl show")).contains("NTP=yes", "NTPSynchronized=");
         node.sh(
@@ -263,7 +265,7 @@ final class LabClusterTest {
 
     @Test
     @Order(12)
-    void aNodeThatStandsAsideKeepsAnEmptyInputChain() {
+    void disabledHostFirewallLeavesEmptyInputChain() {
         RealNode node = cluster.node("pve2");
         node.disableHostFirewall();
         assertThat(node.sh("pve-firewall status")).isEqualTo("Status: enabled/running\n");
@@ -275,7 +277,7 @@ final class LabClusterTest {
 
     @Test
     @Order(13)
-    void aStoppedFirewallTakesItsRulesAlong() {
+    void stoppingFirewallRemovesItsRules() {
         RealNode node = cluster.node("pve2");
         node.stopFirewallService();
         assertThat(node.sh("pve-firewall status")).isEqualTo("Status: enabled/stopped\n");
@@ -286,11 +288,10 @@ final class LabClusterTest {
 
     @Test
     @Order(13)
-    void aReloadWithinAReloadEndsTheFirewallAndLeavesItsRules() {
+    void overlappingReloadKillsFirewallAndLeavesRules() {
         RealNode node = cluster.node("pve2");
         node.sh("systemctl reload pve-firewall");
-        node.await(
-                "executing itself anew", "! grep -q '^SigCgt:.*[13579bdf]$' /proc/$(cat /run/pve-firewall.pid)/status");
+        node.await("re-executing", "! grep -q '^SigCgt:.*[13579bdf]$' /proc/$(cat /run/pve-firewall.pid)/status");
         node.sh("kill -HUP $(cat /run/pve-firewall.pid)");
         node.await("dead", "[ \"$(systemctl is-active pve-firewall)\" = inactive ]");
         assertThat(node.sh("iptables-save | grep -c PVEFW")).isNotEqualTo("0\n");
@@ -300,7 +301,7 @@ final class LabClusterTest {
 
     @Test
     @Order(14)
-    void nftablesIsATableOfItsOwnAndNoLegacyChains() {
+    void nftablesUsesOwnTableWithoutLegacyChains() {
         RealNode node = cluster.node("pve3");
         node.useNftables();
         assertThat(node.sh("nft list table inet proxmox-firewall")).contains("hook input", "drop");
@@ -312,7 +313,7 @@ final class LabClusterTest {
 
     @Test
     @Order(15)
-    void aNewCertificateIsServedAfterAReloadAndNotBefore() {
+    void newCertificateIsServedOnlyAfterReload() {
         RealNode node = cluster.node("pve2");
         String served = "timeout 5 openssl s_client -connect 127.0.0.1:8006 </dev/null 2>/dev/null"
                 + " | openssl x509 -noout -fingerprint -sha256";
@@ -339,7 +340,7 @@ final class LabClusterTest {
 
     @Test
     @Order(16)
-    void anotherProgramCanSitOn8006() {
+    void anotherProgramCanOccupyPort8006() {
         RealNode node = cluster.node("pve3");
         node.squatOnProxyPort();
         assertThat(node.sh("ss -ltnpH sport = :8006")).contains("((\"openssl\"").doesNotContain("pveproxy");
@@ -349,7 +350,7 @@ final class LabClusterTest {
 
     @Test
     @Order(17)
-    void aHungClusterFileSystemHangsWhoeverReadsIt() {
+    void hungClusterFileSystemBlocksReaders() {
         RealNode node = cluster.node("pve3");
         node.hangClusterFiles();
         assertThat(node.exec("timeout 2 cat /etc/pve/.members").exit()).isEqualTo(124);
@@ -365,7 +366,7 @@ final class LabClusterTest {
 
     @Test
     @Order(18)
-    void cutOffFromTheOthersANodeRefusesEveryChange() {
+    void partitionedNodeRejectsChanges() {
         RealNode node = cluster.node("pve3");
         cluster.partition(node);
         node.awaitNotQuorate();
@@ -391,7 +392,7 @@ final class LabClusterTest {
 
     @Test
     @Order(19)
-    void withCorosyncStoppedOnTwoTheThirdIsAlone() {
+    void lastNodeLosesQuorumWhenCorosyncStopsOnOthers() {
         cluster.node("pve2").stopCorosync();
         cluster.node("pve3").stopCorosync();
         RealNode node = cluster.node("pve1");

@@ -24,10 +24,10 @@ import org.testcontainers.shaded.com.github.dockerjava.core.DefaultDockerClientC
 import org.testcontainers.shaded.com.github.dockerjava.core.DockerClientImpl;
 import org.testcontainers.utility.TestcontainersConfiguration;
 
-/** The Docker engine on this machine, our images in it, and our leftovers out of it. */
+/** Access to the local Docker engine: builds the lab images and removes leftovers of earlier runs. */
 final class LabEngine {
 
-    /** On everything that this run makes: who made it, so that a later run can tell whether that one still lives. */
+    /** Labels every resource with the process that created it, so that a later run can detect orphans. */
     static final String LABEL = "holdfast.lab";
 
     static final String RUN = ProcessHandle.current().pid() + "@" + startOf(ProcessHandle.current());
@@ -59,7 +59,7 @@ final class LabEngine {
         return client;
     }
 
-    /** The image of a release, built when what it is made of has changed. */
+    /** Returns the image of a release, rebuilding it if its sources have changed. */
     static synchronized String image(Release release) {
         return IMAGES.computeIfAbsent(release, wanted -> {
             run(List.of(root().resolve("lab/image/build").toString(), wanted.codename()));
@@ -75,7 +75,7 @@ final class LabEngine {
         return labels;
     }
 
-    /** Removes what dead runs left behind; a killed test run cannot tidy up after itself. */
+    /** Removes the resources of dead runs, because a killed test run cannot clean up. */
     private static void sweep(DockerClient client) {
         for (Container container : client.listContainersCmd()
                 .withShowAll(true)
@@ -114,7 +114,7 @@ final class LabEngine {
         return process.isEmpty() || !isAbout(run.substring(at + 1), startOf(process.get()));
     }
 
-    /** Each process works out every start from the machine's, whose second a clock that is set moves. */
+    /** Start times are derived from the boot time, which shifts when the clock is set. */
     private static boolean isAbout(String second, String other) {
         return Math.abs(Long.parseLong(second) - Long.parseLong(other)) <= 5;
     }
@@ -128,7 +128,7 @@ final class LabEngine {
         try {
             work.run();
         } catch (DockerException e) {
-            // Somebody else was quicker, or it is still in use and the next run's turn.
+            // Already removed by another process, or still in use and left for the next run.
             System.getLogger(LabEngine.class.getName()).log(System.Logger.Level.DEBUG, "left behind", e);
         }
     }

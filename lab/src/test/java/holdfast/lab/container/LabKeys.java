@@ -13,13 +13,13 @@ import org.bouncycastle.crypto.util.OpenSSHPrivateKeyUtil;
 import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
 
 /**
- * What opens the nodes of one practice cluster, made anew for each.
+ * The credentials of a simulated cluster, generated for each cluster.
  *
  * @param directory a private temporary directory
- * @param privateKey an ed25519 key in OpenSSH's format, mode 0600, good for root, ops, carl, plain and noisy
- * @param publicKey its line for {@code authorized_keys}
+ * @param privateKey an ed25519 key in OpenSSH format, mode 0600, valid for root, ops, carl, plain and noisy
+ * @param publicKey the matching {@code authorized_keys} line
  * @param rootPassword root's password on every node
- * @param carlPassword the password that carl's sudo asks for
+ * @param carlPassword carl's sudo password
  */
 public record LabKeys(Path directory, Path privateKey, String publicKey, String rootPassword, String carlPassword) {
 

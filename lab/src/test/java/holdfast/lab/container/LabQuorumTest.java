@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every state of a cluster's quorum that the practice cluster can be brought into is really there. */
+/** The simulated cluster really reaches every quorum state that it offers. */
 @Tag("containers")
 @Tag("exhaustive")
 final class LabQuorumTest {
@@ -24,7 +24,7 @@ final class LabQuorumTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void aDeviceVotesUntilItsHostIsGone(Release release) {
+    void qdeviceVotesUntilItsHostStops(Release release) {
         try (RealCluster cluster = RealCluster.of(2, release).device("ffsplit").start()) {
             RealNode first = cluster.node("pve1");
             RealNode second = cluster.node("pve2");
@@ -49,7 +49,7 @@ final class LabQuorumTest {
             second.awaitDevice();
 
             second.stopCorosync();
-            first.await("quorate by the QDevice's vote", "corosync-quorumtool -s | grep -q 'Total votes: *2'");
+            first.await("quorate with the QDevice's vote", "corosync-quorumtool -s | grep -q 'Total votes: *2'");
             assertThat(first.exec("corosync-quorumtool -s").exit()).isZero();
             second.startCorosync();
             second.startDeviceDaemon();
@@ -64,7 +64,7 @@ final class LabQuorumTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void linksFailEachForItself(Release release) {
+    void linksFailIndependently(Release release) {
         try (RealCluster cluster = RealCluster.of(3, release)
                 .links(2)
                 .quorum("wait_for_all: 1", "auto_tie_breaker: 1")
@@ -93,14 +93,14 @@ final class LabQuorumTest {
 
             cluster.partition(first);
             cluster.node("pve2").awaitNotQuorate();
-            // Three votes of five are the larger part.
+            // Three of five votes are a majority.
             assertThat(count(first)).contains("Quorate:          Yes", "Total votes:      3");
             assertThat(count(cluster.node("pve2"))).contains("Quorate:          No", "Total votes:      2");
         }
     }
 
     @Test
-    void membersDriftApart() throws IOException {
+    void memberConfigurationsCanDiverge() throws IOException {
         try (RealCluster cluster =
                 RealCluster.of(3, Release.BOOKWORM).secauthOff().start()) {
             RealNode first = cluster.node("pve1");
@@ -154,7 +154,7 @@ final class LabQuorumTest {
                                 + " \"version\": \\d+ \\},\n.*\"302\": \\{ \"node\": \"pve3\", \"type\": \"lxc\".*\\}\n\n\\}\n");
         second.await("managed", "grep -q '\"vm:100\":{\"node\":\"pve1\"' /etc/pve/ha/manager_status");
         second.await("idle", "grep -q '\"state\":\"wait_for_agent_lock\"' /etc/pve/local/lrm_status");
-        second.await("busy over there", "grep -q '\"state\":\"active\"' /etc/pve/nodes/pve1/lrm_status");
+        second.await("active on pve1", "grep -q '\"state\":\"active\"' /etc/pve/nodes/pve1/lrm_status");
         long since = Instant.now().getEpochSecond();
         second.await(
                 "updated",

@@ -7,14 +7,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A node for itself boots on both Debian releases, and everybody who should can log in. */
+/** Nodes boot on both Debian releases, and every test user has the intended access. */
 @Tag("containers")
 @Tag("exhaustive")
 final class LabReleaseTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void aStandaloneNodeIsWholeAndHasNoCluster(Release release) {
+    void standaloneNodeIsHealthyWithoutCluster(Release release) {
         try (RealCluster lab = RealCluster.standalone(1, release)) {
             RealNode node = lab.node("pve1");
             String major = release == Release.BOOKWORM ? "8" : "9";
@@ -41,7 +41,7 @@ final class LabReleaseTest {
     }
 
     @Test
-    void aClusterFormsOnDebian13Too() {
+    void clusterFormsOnDebian13() {
         RealCluster lab = SharedCluster.fresh(Release.TRIXIE);
         lab.harden();
         RealNode node = lab.node("pve2");

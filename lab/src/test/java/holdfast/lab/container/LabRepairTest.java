@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a fix needs from a node answers there as on a genuine one: packages, services, ACME, a firewall's groups. */
+/** The features that fixes use behave as on a real node: packages, services, ACME and firewall security groups. */
 @Tag("containers")
 @Tag("exhaustive")
 final class LabRepairTest {
@@ -15,7 +15,7 @@ final class LabRepairTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void aNodeCanBeRepaired(Release release) {
+    void nodeSupportsFixOperations(Release release) {
         try (RealCluster lab = RealCluster.standalone(1, release)) {
             RealNode node = lab.node("pve1");
             timeDaemonsAreExchangedAndNoneCanSetTheClock(node);
@@ -33,7 +33,7 @@ final class LabRepairTest {
                 .isEqualTo("not-found\nactive\n");
         assertThat(node.sh("grep -E 'Cap(Prm|Bnd)' /proc/$(pidof systemd-timesyncd)/status"))
                 .isEqualTo("CapPrm:\t0000000000000000\nCapBnd:\t0000000000000000\n");
-        node.await("asking its server", "journalctl -u systemd-timesyncd | grep -q 192.0.2.1");
+        node.await("querying its server", "journalctl -u systemd-timesyncd | grep -q 192.0.2.1");
         node.sh("DEBIAN_FRONTEND=noninteractive apt-get -y -qq --no-install-recommends install chrony 2>&1");
         assertThat(node.sh("systemctl is-active chrony; systemctl show -P LoadState systemd-timesyncd"))
                 .isEqualTo("active\nnot-found\n");
@@ -123,8 +123,8 @@ final class LabRepairTest {
                 .contains("  source: no such ipset 'nosuchset'")
                 .contains("no such security group 'missing'");
         node.writeFile("/etc/pve/firewall/cluster.fw", "[OPTIONS]\nenable: " + (epoch(node) - 50) + "\n");
-        node.await("on for the rest of its minute", "pve-firewall status | grep -q ^Status:.enabled");
-        node.await("off by itself", "pve-firewall status | grep -q ^Status:.disabled");
+        node.await("enabled for the rest of the minute", "pve-firewall status | grep -q ^Status:.enabled");
+        node.await("disabled automatically", "pve-firewall status | grep -q ^Status:.disabled");
         node.await("without rules", "! iptables-legacy -S INPUT | grep -q PVEFW");
     }
 

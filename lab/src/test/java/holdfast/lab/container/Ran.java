@@ -1,4 +1,4 @@
 package holdfast.lab.container;
 
-/** What a command in a practice node answered. */
+/** The exit code and output of a command on a simulated node. */
 public record Ran(int exit, String out, String err) {}

@@ -40,19 +40,19 @@ import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 import org.testcontainers.images.builder.Transferable;
 
 /**
- * Practice nodes on a network of their own, as a real corosync cluster or each for itself, with a source of time.
+ * Container nodes on a private network with a time source, either standalone or as a real corosync cluster.
  *
- * <p>A node starts as Proxmox's installer leaves it (root may log in with a password, the firewall is off);
- * {@link #harden} brings all of them to where the baseline policy finds nothing to say.
+ * <p>A node starts with the Proxmox VE installer's defaults: root password login is allowed and the firewall is
+ * disabled. {@link #harden} makes all nodes pass the baseline policy.
  */
 public final class RealCluster implements AutoCloseable {
 
     private static final String NFT = "holdfast-lab";
 
-    /** What knet's links speak on: 5405 and one more for each further link. */
+    /** The knet ports: 5405, plus one for each additional link. */
     private static final String KNET = "udp dport 5405-5412";
 
-    /** A network of the practice nodes: what the engine calls it, and what its addresses begin with. */
+    /** A node network: its Docker name and address prefix. */
     private record Link(String network, String prefix) {
         String address(int member) {
             return prefix + (10 + member);
@@ -84,31 +84,33 @@ public final class RealCluster implements AutoCloseable {
         this.release = release;
     }
 
-    /** A cluster {@code lab} of nodes {@code pve1}, {@code pve2}, …: booted, quorate and in step with the time. */
+    /**
+     * Starts the cluster {@code lab} with nodes {@code pve1}, {@code pve2}, …, booted, quorate and time-synchronized.
+     */
     public static RealCluster start(int size, Release release) {
         return of(size, release).start();
     }
 
-    /** Nodes {@code pve1}, {@code pve2}, … that know nothing of each other: booted and in step with the time. */
+    /** Starts standalone nodes {@code pve1}, {@code pve2}, …, booted and time-synchronized. */
     public static RealCluster standalone(int size, Release release) {
         return new Builder(size, release, false).start();
     }
 
     /**
-     * A cluster as {@link #start(int, Release)} makes it, that can be asked for more first.
+     * Returns a builder for a cluster like that of {@link #start(int, Release)}.
      *
-     * @param size how many members, 2 to 5
+     * @param size the number of members, 2 to 5
      */
     public static Builder of(int size, Release release) {
         return new Builder(size, release, true);
     }
 
-    /** Nodes as {@link #standalone(int, Release)} makes them, that can be asked for more first. */
+    /** Returns a builder for nodes like those of {@link #standalone(int, Release)}. */
     public static Builder apart(int size, Release release) {
         return new Builder(size, release, false);
     }
 
-    /** What a cluster shall be like. */
+    /** The options of a cluster. */
     public static final class Builder {
         private final int size;
         private final Release release;
@@ -126,7 +128,9 @@ public final class RealCluster implements AutoCloseable {
             this.clustered = clustered;
         }
 
-        /** So many links, 1 or 2, each on a network and an interface of its own; the first is the nodes' own address. */
+        /**
+         * Sets the number of links, 1 or 2, each with its own network and interface. The first uses the node's address.
+         */
         public Builder links(int count) {
             if (count < 1 || count > 2) {
                 throw new IllegalArgumentException("1 or 2 links, not " + count);
@@ -135,41 +139,43 @@ public final class RealCluster implements AutoCloseable {
             return this;
         }
 
-        /** Lines of corosync.conf's quorum section, such as {@code wait_for_all: 1}. */
+        /** Sets lines of the quorum section of corosync.conf, such as {@code wait_for_all: 1}. */
         public Builder quorum(String... lines) {
             quorum = List.of(lines);
             return this;
         }
 
-        /** A member has so many votes instead of one. */
+        /** Sets the number of votes of a member (default 1). */
         public Builder votes(String node, int count) {
             votes.put(node, count);
             return this;
         }
 
         /**
-         * A QDevice on one more container, with the daemons of Debian's corosync-qnetd and corosync-qdevice.
+         * Adds a QDevice in a separate container, using Debian's corosync-qnetd and corosync-qdevice.
          *
-         * @param chosen {@code ffsplit} for one vote, {@code lms} for one less than there are members
+         * @param chosen {@code ffsplit} for one vote, {@code lms} for N-1 votes
          */
         public Builder device(String chosen) {
             algorithm = Optional.of(chosen);
             return this;
         }
 
-        /** A directory of this machine that the nodes can read, there. */
+        /** Mounts a local directory read-only on the nodes. */
         public Builder readable(Path here, Path there) {
             readable.add(new Bind(here.toString(), new Volume(there.toString()), AccessMode.ro));
             return this;
         }
 
-        /** The members talk in the clear: {@code secauth: off}. */
+        /** Disables corosync encryption: {@code secauth: off}. */
         public Builder secauthOff() {
             secauth = false;
             return this;
         }
 
-        /** Starts it: every member booted, quorate, in step with the time, and connected to the QDevice if there is one. */
+        /**
+         * Starts the cluster and waits until all members are quorate, time-synchronized and connected to any QDevice.
+         */
         public RealCluster start() {
             return RealCluster.start(this);
         }
@@ -258,7 +264,7 @@ public final class RealCluster implements AutoCloseable {
             if (clustered) {
                 container.put("/etc/corosync/authkey", Transferable.of(authkey, 0400));
                 container.put("/etc/corosync/corosync.conf", Transferable.of(wanted.corosyncConf(links), 0644));
-                // The first member to come lays it down for all.
+                // The first member to boot writes these files for the cluster.
                 guests(container, size);
             }
             nodes.add(new RealNode("pve" + i, own.address(i), container));
@@ -299,7 +305,7 @@ public final class RealCluster implements AutoCloseable {
         }
     }
 
-    /** Two virtual machines and a container on every member, 100 to 102 on pve1; HA takes care of the first. */
+    /** Adds two VMs and a container to every member (100 to 102 on pve1). Guest 100 is managed by HA. */
     private static void guests(Prepared container, int size) {
         for (int i = 1; i <= size; i++) {
             String folder = "pve/nodes/pve" + i;
@@ -338,10 +344,10 @@ public final class RealCluster implements AutoCloseable {
                 }
             }
         }
-        throw new IllegalStateException("no network for the practice nodes", last);
+        throw new IllegalStateException("failed to create a network for the simulated nodes", last);
     }
 
-    /** A container that is plugged into its second network, and has files of its own, before it boots. */
+    /** A container that gets its second network and its files before it boots. */
     private static final class Prepared extends GenericContainer<Prepared> {
         private final Map<String, String> further;
         private final Map<String, Transferable> files = new TreeMap<>();
@@ -366,7 +372,7 @@ public final class RealCluster implements AutoCloseable {
                             new ContainerNetwork().withIpamConfig(new ContainerNetwork.Ipam().withIpv4Address(address)))
                     .exec());
             if (!files.isEmpty()) {
-                // In one piece: the engine starts a process of its own, and a large one, for each copy.
+                // Use a single archive, because Docker starts a large process for each copy.
                 LabEngine.client()
                         .copyArchiveToContainerCmd(containerId)
                         .withTarInputStream(new ByteArrayInputStream(archive()))
@@ -396,7 +402,7 @@ public final class RealCluster implements AutoCloseable {
                 .waitingFor(new AbstractWaitStrategy() {
                     @Override
                     protected void waitUntilReady() {
-                        // What ready means depends on the node: see RealNode.
+                        // Readiness depends on the node; see RealNode.
                     }
                 })
                 .withCreateContainerCmdModifier(
@@ -412,7 +418,7 @@ public final class RealCluster implements AutoCloseable {
                                 + " && exec chronyd -d -x -u root -f /run/time.conf");
     }
 
-    /** The package that only this host has lies in the image as a file. */
+    /** The corosync-qnetd package is stored in the image and only installed on this host. */
     private static GenericContainer<?> deviceHost(String image, String network, String address) {
         return bare(image, network, "qnetd", address, Map.of())
                 .withCommand(
@@ -431,7 +437,7 @@ public final class RealCluster implements AutoCloseable {
                 .withCreateContainerCmdModifier(command -> {
                     HostConfig host = command.getHostConfig();
                     if (host != null) {
-                        // Not --privileged: that fails where the machine itself has not every capability.
+                        // Avoid --privileged, which fails if the host itself lacks a capability.
                         host.withCapAdd(
                                         Capability.SYS_ADMIN,
                                         Capability.NET_ADMIN,
@@ -457,7 +463,7 @@ public final class RealCluster implements AutoCloseable {
         return nodes;
     }
 
-    /** {@code pve1} is the first. */
+    /** Returns a node by name, such as {@code pve1}. */
     public RealNode node(String name) {
         return nodes.stream()
                 .filter(node -> node.name().equals(name))
@@ -473,17 +479,17 @@ public final class RealCluster implements AutoCloseable {
         return release;
     }
 
-    /** All the nodes' network, as CIDR. */
+    /** Returns the nodes' network in CIDR notation. */
     public String subnet() {
         return links.getFirst().prefix() + "0/24";
     }
 
-    /** The address that the nodes see this machine under. */
+    /** Returns this machine's address as seen by the nodes. */
     public String controller() {
         return links.getFirst().prefix() + "1";
     }
 
-    /** A known_hosts file beside the private key, with the keys that the nodes had at the first call. */
+    /** Returns a known_hosts file next to the private key, with the host keys as of the first call. */
     public Path knownHosts() {
         try {
             Path file = keys.directory().resolve("known_hosts");
@@ -497,7 +503,7 @@ public final class RealCluster implements AutoCloseable {
         }
     }
 
-    /** A YAML inventory of the nodes under group {@code lab}, for a login user; ops may sudo without a password. */
+    /** Returns a YAML inventory with the nodes in group {@code lab}, for a login user. ops has passwordless sudo. */
     public String inventory(String user) {
         StringBuilder yaml = new StringBuilder("all:\n  children:\n    lab:\n      vars:\n");
         yaml.append("        holdfast: { access: { administrators: [%s] } }\n".formatted(HealthyAccess.ADMINISTRATOR));
@@ -518,9 +524,9 @@ public final class RealCluster implements AutoCloseable {
     }
 
     /**
-     * Brings every node to where the baseline policy is content: no password logins, root by key from the peers only,
-     * the firewall on with DROP, the users and tokens of {@link HealthyAccess}, and the record of a copy of the node's
-     * configuration. Log in as ops from now on.
+     * Makes every node pass the baseline policy: no password logins, root login by key from peers only, the firewall
+     * enabled with policy DROP, the users and tokens of {@link HealthyAccess}, and a recorded configuration backup. Log
+     * in as ops afterwards.
      */
     public void harden() {
         String peers = nodes.stream().map(RealNode::address).collect(Collectors.joining(","));
@@ -539,7 +545,7 @@ public final class RealCluster implements AutoCloseable {
         onEveryNode(RealNode::awaitFirewall);
     }
 
-    /** On one member of a cluster; on every node where each stands alone. */
+    /** Runs on one member of a cluster, or on every standalone node. */
     private void onEveryClusterOnce(Consumer<RealNode> work) {
         if (volume.isPresent()) {
             work.accept(nodes.getFirst());
@@ -554,17 +560,17 @@ public final class RealCluster implements AutoCloseable {
                 "[OPTIONS]\nenable: 1\npolicy_in: DROP\n\n[IPSET management]\n" + subnet() + "\n");
     }
 
-    /** The users, tokens and rights of a large cluster, with all their faults. */
+    /** Installs the users, tokens and permissions of a large cluster, including their faults. */
     public void access(LargeAccess access) {
         access(access.files());
     }
 
-    /** The cluster has this {@code user.cfg}; secrets and second factors stay as they are. */
+    /** Replaces {@code user.cfg}. Secrets and second factors are unchanged. */
     public void access(String userCfg) {
         onEveryClusterOnce(node -> node.writeFile("/etc/pve/user.cfg", userCfg));
     }
 
-    /** Files by their paths: those below {@code /etc/pve} once for the cluster, all others on every node. */
+    /** Writes files by path: those under {@code /etc/pve} once per cluster, all others on every node. */
     private void access(Map<String, String> files) {
         Map<String, String> shared = new HashMap<>(files);
         shared.keySet().removeIf(path -> !path.startsWith("/etc/pve/"));
@@ -580,21 +586,21 @@ public final class RealCluster implements AutoCloseable {
     /**
      * Creates a token with pveum.
      *
-     * @param options of {@code pveum user token add}
-     * @return its secret
+     * @param options options for {@code pveum user token add}
+     * @return the token secret
      */
     public String token(String user, String name, String... options) {
         return nodes.getFirst().token(user, name, options);
     }
 
-    /** Refusals of the API and of writes without quorum take a fraction of a second instead of three and ten. */
+    /** Shortens the delays of API rejections (3 s) and of writes without quorum (10 s) to under a second. */
     public void shortenDelays() {
         onEveryNode(RealNode::shortenDelays);
     }
 
-    // Faults: what is wrong with the cluster after the call, in one line each.
+    // Fault injection.
 
-    /** Cuts the corosync links between these nodes and all others; SSH goes on working everywhere. */
+    /** Cuts the corosync links between these nodes and all others. SSH keeps working on every node. */
     public void partition(RealNode... island) {
         List<RealNode> inside = List.of(island);
         for (RealNode node : inside) {
@@ -606,12 +612,12 @@ public final class RealCluster implements AutoCloseable {
         }
     }
 
-    /** A node has lost a link, 0 or 1, to all others. */
+    /** Cuts link 0 or 1 between a node and all others. */
     public void cutLink(int link, RealNode node) {
         cutLink(link, node, nodes.stream().filter(other -> other != node).toList());
     }
 
-    /** A link, 0 or 1, is gone between two nodes. */
+    /** Cuts link 0 or 1 between two nodes. */
     public void cutLink(int link, RealNode node, RealNode other) {
         cutLink(link, node, List.of(other));
     }
@@ -629,19 +635,19 @@ public final class RealCluster implements AutoCloseable {
         }
     }
 
-    /** Somebody said {@code pvecm expected} on this node, and all that it sees follow. */
+    /** Runs {@code pvecm expected} on this node, which affects its entire partition. */
     public void lowerExpected(RealNode node, int votes) {
         node.sh("pvecm expected " + votes);
         node.awaitQuorate();
     }
 
-    /** The daemon of the QDevice's host is killed. */
+    /** Kills corosync-qnetd on the QDevice host. */
     public void stopDeviceHost() {
         onDeviceHost("kill -9 $(cat /run/corosync-qnetd/corosync-qnetd.pid)");
         onEveryNode(RealNode::awaitDeviceGone);
     }
 
-    /** The QDevice's host listens, anew after {@link #stopDeviceHost}. */
+    /** Starts corosync-qnetd on the QDevice host, also after {@link #stopDeviceHost}. */
     public void startDeviceHost() {
         onDeviceHost(
                 "for i in $(seq 100); do [ -e /run/installed ] && break; sleep 0.1; done; mkdir -p /run/corosync-qnetd;"
@@ -654,7 +660,7 @@ public final class RealCluster implements AutoCloseable {
         new RealNode("qnetd", deviceAddress(links.getFirst().prefix()), host).sh(command);
     }
 
-    /** A node does not reach the QDevice's host any more. */
+    /** Makes the QDevice host unreachable from a node. */
     public void cutOffFromDevice(RealNode node) {
         drop(
                 node,
@@ -665,8 +671,8 @@ public final class RealCluster implements AutoCloseable {
     }
 
     /**
-     * corosync.conf was changed, and a node has missed it: its own file and the daemon that runs are the old ones. Such a
-     * daemon ends by itself when the members' circle changes next.
+     * Changes corosync.conf, while one node keeps the old version both in its local file and in its daemon. That daemon
+     * exits on the next membership change.
      */
     public void keepOldConfiguration(RealNode node) {
         node.sh("touch /etc/holdfast-lab/misses-corosync-conf");
@@ -688,7 +694,7 @@ public final class RealCluster implements AutoCloseable {
         }
     }
 
-    /** corosync.conf was changed and lies on all members; a node's daemon runs with the old one. */
+    /** Changes corosync.conf on all members, while one node's daemon keeps running with the old version. */
     public void runOldConfiguration(RealNode node) {
         keepOldConfiguration(node);
         node.sh("cat /etc/pve/corosync.conf > /etc/corosync/corosync.conf");
@@ -698,7 +704,7 @@ public final class RealCluster implements AutoCloseable {
         return nodes.indexOf(node) + 1;
     }
 
-    /** A table of its own for each fault, so that one does not undo another. */
+    /** Each fault has its own table, so that faults do not overwrite each other. */
     private static void drop(RealNode node, String fault, String what, List<String> addresses) {
         String table = NFT + "-" + fault;
         String others = "{ " + String.join(", ", addresses) + " }";
@@ -709,7 +715,7 @@ public final class RealCluster implements AutoCloseable {
                 + "}\nNFT");
     }
 
-    /** Undoes every partition, every cut link, and every way to the QDevice's host that was cut. */
+    /** Clears all partitions and restores all links and QDevice connections. */
     public void heal() {
         for (RealNode node : nodes) {
             node.exec("for t in $(nft list tables ip | sed -n 's/^table ip \\(" + NFT + "[a-z0-9-]*\\)$/\\1/p');"
@@ -717,7 +723,7 @@ public final class RealCluster implements AutoCloseable {
         }
     }
 
-    /** Does the same on all nodes at once. */
+    /** Runs on all nodes in parallel. */
     public void onEveryNode(Consumer<RealNode> work) {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> all = new ArrayList<>();

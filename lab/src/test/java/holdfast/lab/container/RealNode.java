@@ -25,10 +25,10 @@ import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.images.builder.Transferable;
 
-/** One practice node: a Debian system under systemd that answers as a Proxmox VE node does. */
+/** A container node: a Debian system with systemd that behaves like a Proxmox VE node. */
 public final class RealNode {
 
-    /** An expected state that is not there by then will not come. */
+    /** The maximum time to wait for an expected state. */
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private final String name;
@@ -45,7 +45,7 @@ public final class RealNode {
         return name;
     }
 
-    /** The node's own address, reachable from this machine; sshd listens there on port 22. */
+    /** Returns the node's address, which is reachable from this machine. sshd listens on port 22. */
     public String address() {
         return address;
     }
@@ -58,7 +58,7 @@ public final class RealNode {
         return container.getContainerId();
     }
 
-    /** Runs a shell command as root in the node, not over SSH. */
+    /** Runs a shell command as root in the container, without SSH. */
     public Ran exec(String command) {
         try {
             ExecResult result = container.execInContainer(UTF_8, "/bin/sh", "-c", command);
@@ -71,7 +71,7 @@ public final class RealNode {
         }
     }
 
-    /** As {@link #exec}, for a command that has to succeed; its standard output. */
+    /** Like {@link #exec}, but requires success and returns the standard output. */
     public String sh(String command) {
         Ran ran = exec(command);
         if (ran.exit() != 0) {
@@ -81,16 +81,16 @@ public final class RealNode {
         return ran.out();
     }
 
-    /** Puts a file there with the shell, so that one under {@code /etc/pve} goes through the cluster file system. */
+    /** Writes a file using the shell, so that writes under {@code /etc/pve} go through the cluster file system. */
     public void writeFile(String path, String content) {
         String encoded = Base64.getEncoder().encodeToString(content.getBytes(UTF_8));
         sh("mkdir -p \"$(dirname '" + path + "')\" && echo " + encoded + " | base64 -d > '" + path + "'");
     }
 
-    /** As {@link #writeFile}, for several files and large ones. */
+    /** Like {@link #writeFile}, for multiple or large files. */
     public void writeFiles(Map<String, String> files) {
         files.forEach((path, content) -> {
-            // A command line has room for so much only.
+            // The length of a command line is limited.
             if (content.length() < 64 * 1024) {
                 writeFile(path, content);
                 return;
@@ -105,9 +105,9 @@ public final class RealNode {
         return sh("cat '" + path + "'");
     }
 
-    /** Waits until a shell command succeeds in the node. */
+    /** Waits until a shell command succeeds on the node. */
     public void await(String what, String command) {
-        // The node looks by itself for a while: to start a process in a container costs more than most looks.
+        // Poll inside the container, because starting a process there costs more than most polls.
         String looks =
                 "for look in $(seq 25); do (" + command + "\n) >/dev/null 2>&1 && exit 0; sleep 0.2; done\n" + command;
         long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -148,7 +148,7 @@ public final class RealNode {
         await("without quorum", "grep -q '\"quorate\": 0' /etc/pve/.members");
     }
 
-    /** Waits until this node says so of a link to another member. */
+    /** Waits until this node reports the given state for its link to another member. */
     void awaitLink(int link, int member, String state) {
         await(
                 state + " from member " + member + " on link " + link,
@@ -164,23 +164,23 @@ public final class RealNode {
                         + " && corosync-quorumtool -s | grep -q 'A,V,.*(local)'");
     }
 
-    /** Waits until the QDevice does not vote for this node any more. */
+    /** Waits until the QDevice no longer votes for this node. */
     public void awaitDeviceGone() {
         await("without the QDevice's vote", "corosync-quorumtool -s | grep 'local' | grep -qE 'NR|A,NV,'");
     }
 
-    /** Further lines of pveproxy's access log. */
+    /** Appends lines to pveproxy's access log. */
     public void logged(List<String> lines) {
         writeFile("/root/.lines", String.join("\n", lines) + "\n");
         sh("cat /root/.lines >> /var/log/pveproxy/access.log; rm /root/.lines");
     }
 
-    /** The lines of pveproxy's access log. */
+    /** Returns the lines of pveproxy's access log. */
     public List<String> accessLog() {
         return sh("cat /var/log/pveproxy/access.log").lines().toList();
     }
 
-    /** Refusals of the API and of writes without quorum take a fraction of a second instead of three and ten. */
+    /** Shortens the delays of API rejections (3 s) and of writes without quorum (10 s) to under a second. */
     public void shortenDelays() {
         sh("echo 0.1 > /etc/holdfast-lab/refusal-delay; echo 0.5 > /etc/holdfast-lab/lock-patience");
     }
@@ -195,20 +195,20 @@ public final class RealNode {
         return secret.group(1);
     }
 
-    /** What the API says: the status, and what comes with it. */
+    /** The status and body of an API response. */
     public record Answer(int status, String body) {}
 
     /**
-     * Asks this node's API from this machine, over TLS that the cluster's CA vouches for.
+     * Sends a request to the node's API from this machine, over TLS verified against the cluster CA.
      *
-     * @param credential the value of an {@code Authorization} header, or nothing
-     * @param path below {@code /api2/json}
+     * @param credential the value of the {@code Authorization} header, or an empty string
+     * @param path the path under {@code /api2/json}
      */
     public Answer ask(String credential, String verb, String path) {
         return ask(credential.isEmpty() ? Map.of() : Map.of("Authorization", credential), verb, path, "");
     }
 
-    /** The same with any headers, and with a form as the body. */
+    /** Sends a request with arbitrary headers and a form body. */
     public Answer ask(Map<String, String> headers, String verb, String path, String form) {
         try (HttpClient client = HttpClient.newBuilder().sslContext(trusting()).build()) {
             HttpRequest.Builder request = HttpRequest.newBuilder(
@@ -256,7 +256,7 @@ public final class RealNode {
                 "iptables-legacy -S INPUT | grep -q PVEFW-INPUT && iptables-legacy -S PVEFW-HOST-IN");
     }
 
-    /** The lines that {@code known_hosts} needs to know this node by its address and its name. */
+    /** Returns the {@code known_hosts} lines for this node's address and name. */
     public String knownHosts() {
         StringBuilder lines = new StringBuilder();
         for (String key : sh("cat /etc/ssh/ssh_host_*_key.pub").split("\n")) {
@@ -273,7 +273,7 @@ public final class RealNode {
         return lines.toString();
     }
 
-    /** As after a copy of the node's configuration to another machine, with a timer for the next one. */
+    /** Records a successful off-node configuration backup, with a timer for the next one. */
     void recordCopy() {
         sh("mkdir -p -m 0700 /var/lib/holdfast-backup && printf 'made %s\\nto root@backup.example.com:/srv/pve\\nfile"
                 + " holdfast-" + name
@@ -282,44 +282,44 @@ public final class RealNode {
                 + " && ln -sf ../holdfast-backup.timer /etc/systemd/system/timers.target.wants/holdfast-backup.timer");
     }
 
-    // Faults: what is wrong on a node after the call, in one line each.
+    // Fault injection.
 
-    /** Anybody may try passwords: a drop-in that is read first says so. */
+    /** Enables password authentication for all users, in a drop-in that is read first. */
     public void allowPasswordLogin() {
         sshd("00-a-old-habits.conf", "PasswordAuthentication yes\n");
     }
 
-    /** Root may log in with a password from one network only: a Match block in a drop-in that is read last. */
+    /** Allows root password logins from one network, with a Match block in a drop-in that is read last. */
     public void allowRootPasswordFrom(String cidr) {
         sshd(
                 "99-legacy.conf",
                 "Match User root Address " + cidr + "\n    PermitRootLogin yes\n    PasswordAuthentication yes\n");
     }
 
-    /** Writes a drop-in of sshd and reloads it. */
+    /** Writes an sshd drop-in and reloads sshd. */
     public void sshd(String file, String content) {
         writeFile("/etc/ssh/sshd_config.d/" + file, content);
         sh("sshd -t && systemctl reload ssh && sleep 0.5");
     }
 
-    /** An own certificate is installed, in effect, and over since yesterday. */
+    /** Installs and serves a custom certificate that expired yesterday. */
     public void serveExpiredCertificate() {
         customCertificate(-400, -1);
         reloadProxy();
     }
 
-    /** An own certificate is installed, in effect, and ends in so many days. */
+    /** Installs and serves a custom certificate that expires in the given number of days. */
     public void serveCertificateEndingIn(int days) {
         customCertificate(-1, days);
         reloadProxy();
     }
 
-    /** The certificate on disk is new, the one that 8006 shows is still the old one. */
+    /** Renews the certificate on disk while port 8006 keeps serving the old one. */
     public void staleServedCertificate() {
         sh("pvecm updatecerts --force >/dev/null");
     }
 
-    /** {@code pveproxy-ssl.pem} is no certificate at all, and pveproxy was restarted with it. */
+    /** Writes an invalid {@code pveproxy-ssl.pem} and restarts pveproxy. */
     public void garbageCertificate() {
         sh("echo garbage > /etc/pve/local/pveproxy-ssl.pem; echo garbage > /etc/pve/local/pveproxy-ssl.key;"
                 + " systemctl restart pveproxy");
@@ -332,12 +332,12 @@ public final class RealNode {
         writeFile("/etc/pve/local/pveproxy-ssl.pem", made.certificate());
     }
 
-    /** The node's own {@code pve-ssl.pem}, signed by the cluster's CA, ended so many days ago. */
+    /** Installs a {@code pve-ssl.pem}, signed by the cluster CA, that expired the given number of days ago. */
     public void expireNodeCertificate(int daysAgo) {
         nodeCertificate(name, -daysAgo);
     }
 
-    /** The node's own {@code pve-ssl.pem} is valid, but was issued for another host name. */
+    /** Installs a valid {@code pve-ssl.pem} that was issued for another host name. */
     public void misnameNodeCertificate() {
         nodeCertificate("former-name", 365);
     }
@@ -365,24 +365,24 @@ public final class RealNode {
                         + " [ \"$served\" = \"$(openssl x509 -in $f -noout -fingerprint)\" ]");
     }
 
-    /** The datacenter's firewall is switched off, for the whole cluster. */
+    /** Disables the datacenter firewall for the entire cluster. */
     public void switchFirewallOff() {
         sh("sed -i 's/^enable:.*/enable: 0/' /etc/pve/firewall/cluster.fw");
         await("without rules", "! iptables-legacy -S INPUT | grep -q PVEFW");
     }
 
-    /** The firewall is on in the files, but its service is stopped and its rules are gone. */
+    /** Stops the firewall service, which removes its rules. The configuration stays enabled. */
     public void stopFirewallService() {
         sh("systemctl stop pve-firewall");
     }
 
-    /** This node has taken itself out of the datacenter's firewall. */
+    /** Disables the host firewall on this node. */
     public void disableHostFirewall() {
         writeFile("/etc/pve/local/host.fw", "[OPTIONS]\nenable: 0\n");
         await("without a host chain", "! iptables-legacy -S PVEFW-HOST-IN 2>/dev/null | grep -q .");
     }
 
-    /** This node's firewall runs on nftables. */
+    /** Switches this node's firewall to nftables. */
     public void useNftables() {
         writeFile("/etc/pve/local/host.fw", "[OPTIONS]\nnftables: 1\n");
         await(
@@ -395,16 +395,15 @@ public final class RealNode {
     }
 
     /**
-     * chrony is gone with its configuration, and systemd-timesyncd is there instead, as on a node that was upgraded
-     * from Proxmox VE 6, and asks a server that does not answer; {@code apt-get install chrony} works, from a source
-     * that lies on the node.
+     * Replaces chrony and its configuration with systemd-timesyncd, as on a node upgraded from Proxmox VE 6. The
+     * configured server does not respond. {@code apt-get install chrony} works from a local repository.
      */
     public void removeChrony() {
         sh("export DEBIAN_FRONTEND=noninteractive; { apt-get -qq update && apt-get -y -qq purge chrony; } 2>&1");
         writeFile("/etc/systemd/timesyncd.conf.d/lab.conf", "[Time]\nNTP=192.0.2.1\n");
         sh("export DEBIAN_FRONTEND=noninteractive;"
                 + " apt-get -y -qq --no-install-recommends install systemd-timesyncd 2>&1");
-        // Its package starts it before it may have its name on the bus, and it does not ask for it again.
+        // The package starts the service before it may acquire its D-Bus name, and the service does not retry.
         sh("systemctl restart systemd-timesyncd");
         await("on the bus", "timeout 3 timedatectl show-timesync");
     }
@@ -437,7 +436,7 @@ public final class RealNode {
         await("serving Ceph", "ceph --connect-timeout 5 osd stat");
     }
 
-    /** The address of the practice network's time source. */
+    /** Returns the address of the network's time source. */
     public String timeSource() {
         return readFile("/etc/holdfast-lab/timesource").strip();
     }
@@ -446,28 +445,28 @@ public final class RealNode {
         sh("systemctl stop pveproxy");
     }
 
-    /** pveproxy is stopped and cannot be started: masked, with the link to nowhere that systemctl makes. */
+    /** Stops and masks pveproxy, so that it cannot be started. */
     public void stopAndMaskProxy() {
         sh("systemctl stop pveproxy && systemctl mask -q pveproxy");
     }
 
-    /** pveproxy is stopped and would not come back with a reboot. */
+    /** Stops and disables pveproxy, so that it does not start at boot. */
     public void disableProxy() {
         sh("systemctl disable -q --now pveproxy");
     }
 
-    /** The node orders its certificates for this name from the practice network's ACME service. */
+    /** Configures the node to order certificates for this domain from the simulated ACME service. */
     public void configureAcme(String domain) {
         writeFile("/etc/pve/nodes/" + name + "/config", "acme: domains=" + domain + ",account=default\n");
         sh("mkdir -p /etc/pve/priv/acme && echo {} >/etc/pve/priv/acme/default");
     }
 
-    /** Whatever the node orders from its ACME service is refused. */
+    /** Makes all ACME orders of this node fail. */
     public void breakAcme() {
         sh("touch /etc/holdfast-lab/acme-fails");
     }
 
-    /** pveproxy is stopped and another program has taken port 8006, TLS and all. */
+    /** Stops pveproxy and starts another TLS server on port 8006. */
     public void squatOnProxyPort() {
         sh("systemctl stop pveproxy && systemd-run -q --unit=squatter openssl s_server -accept 8006 -www"
                 + " -cert /etc/pve/local/pve-ssl.pem -key /etc/pve/local/pve-ssl.key");
@@ -482,24 +481,24 @@ public final class RealNode {
         sh("systemctl start corosync");
     }
 
-    /** The daemon that asks the QDevice runs, also after a reboot. */
+    /** Starts and enables corosync-qdevice. */
     public void startDeviceDaemon() {
         sh("systemctl enable -q --now corosync-qdevice 2>&1");
         awaitDevice();
     }
 
-    /** The daemon that asks the QDevice does not run here. */
+    /** Stops corosync-qdevice. */
     public void stopDeviceDaemon() {
         sh("systemctl stop corosync-qdevice");
         awaitDeviceGone();
     }
 
-    /** {@code /etc/corosync/corosync.conf} says something else than {@code /etc/pve/corosync.conf}, under the same version. */
+    /** Makes {@code /etc/corosync/corosync.conf} differ from {@code /etc/pve/corosync.conf} at the same version. */
     public void changeLocalConfiguration() {
         sh("sed -i 's/^totem {$/totem {\\n  token: 3333/' /etc/corosync/corosync.conf");
     }
 
-    /** The whole node stands still, as a virtual machine that is paused. */
+    /** Freezes the entire node, like a paused virtual machine. */
     public void pause() {
         LabEngine.client().pauseContainerCmd(containerId()).exec();
     }
@@ -508,7 +507,7 @@ public final class RealNode {
         LabEngine.client().unpauseContainerCmd(containerId()).exec();
     }
 
-    /** sshd stands still: port 22 takes connections, and nobody greets. */
+    /** Freezes sshd: port 22 accepts connections but sends no banner. */
     public void hangSsh() {
         sh("kill -STOP $(systemctl show -P MainPID ssh)");
     }
@@ -517,14 +516,14 @@ public final class RealNode {
         sh("kill -CONT $(systemctl show -P MainPID ssh)");
     }
 
-    /** What comes to port 22 is dropped without an answer. */
+    /** Drops all packets to port 22. */
     public void dropSsh() {
         sh("nft 'add table ip holdfast-lab-ssh;"
                 + " add chain ip holdfast-lab-ssh in { type filter hook input priority -300; };"
                 + " add rule ip holdfast-lab-ssh in tcp dport 22 drop'");
     }
 
-    /** {@code /etc/pve} answers nobody: the cluster file system stands still. */
+    /** Freezes pmxcfs, so that access to {@code /etc/pve} hangs. */
     public void hangClusterFiles() {
         sh("kill -STOP $(pidof pmxcfs)");
     }
@@ -533,14 +532,14 @@ public final class RealNode {
         sh("kill -CONT $(pidof pmxcfs)");
     }
 
-    /** Cut off from the net in the middle of whatever it does, as by a pulled plug; only for good. */
+    /** Kills the node immediately and permanently, as in a power failure. */
     public void kill() {
         LabEngine.client().killContainerCmd(containerId()).exec();
     }
 
-    /** Boots anew in the middle of whatever it does: the disk stays as it is, {@code /run} and {@code /tmp} are empty. */
+    /** Reboots the node abruptly. The disk is preserved; {@code /run} and {@code /tmp} are cleared. */
     public void reboot() {
-        // No time to shut down in good order, as after a power cut.
+        // No graceful shutdown, as in a power failure.
         LabEngine.client().restartContainerCmd(containerId()).withTimeout(0).exec();
         awaitReady();
     }
@@ -551,7 +550,7 @@ public final class RealNode {
 
     void close() {
         if (container.isRunning()) {
-            // A paused container cannot be stopped in good order.
+            // A paused container cannot be stopped gracefully.
             LabEngine.quietly(
                     () -> LabEngine.client().unpauseContainerCmd(containerId()).exec());
         }

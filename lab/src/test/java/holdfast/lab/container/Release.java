@@ -1,6 +1,6 @@
 package holdfast.lab.container;
 
-/** The Debian release under a practice node: Proxmox VE 8 stands on bookworm, 9 on trixie. */
+/** The Debian release of a simulated node: bookworm for Proxmox VE 8, trixie for Proxmox VE 9. */
 public enum Release {
     BOOKWORM("bookworm"),
     TRIXIE("trixie");

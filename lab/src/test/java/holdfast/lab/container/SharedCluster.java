@@ -24,7 +24,7 @@ public final class SharedCluster {
 
     private SharedCluster() {}
 
-    /** The cluster as the installer leaves it. */
+    /** Returns the cluster in its freshly installed state. */
     public static synchronized RealCluster fresh(Release release) {
         RealCluster used = CLUSTERS.get(release);
         if (used != null) {
@@ -49,7 +49,7 @@ public final class SharedCluster {
         return started;
     }
 
-    /** The cluster after {@link RealCluster#harden}. */
+    /** Returns the cluster after {@link RealCluster#harden}. */
     public static RealCluster hardened(Release release) {
         RealCluster cluster = fresh(release);
         cluster.harden();

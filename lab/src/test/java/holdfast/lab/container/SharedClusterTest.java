@@ -26,7 +26,7 @@ final class SharedClusterTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void faultsAreGoneAtTheNextRequest(Release release) {
+    void nextRequestClearsFaults(Release release) {
         RealCluster cluster = SharedCluster.fresh(release);
         List<String> before = state(cluster);
         RealNode first = cluster.node("pve1");

@@ -1,4 +1,4 @@
-/** Real practice nodes: Debian systemd containers with real sshd, chrony, corosync and netfilter. */
+/** Container nodes: Debian systemd containers with real sshd, chrony, corosync and netfilter. */
 @NullMarked
 package holdfast.lab.container;
 

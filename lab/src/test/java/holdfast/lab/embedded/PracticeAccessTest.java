@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Embedded members share users, tokens and rights, and keep them, with the programs of nodes of their own. */
+/** Embedded members share and persist users, tokens and permissions, using the stand-ins of the container nodes. */
 @Tag("exhaustive")
 final class PracticeAccessTest {
 
@@ -57,7 +57,7 @@ final class PracticeAccessTest {
     }
 
     @Test
-    void aHealthyClusterHasHealthyUsers() throws IOException, InterruptedException {
+    void healthyClusterHasCompliantUsers() throws IOException, InterruptedException {
         Said acl = run(2, "pveum acl list --output-format json");
         assertThat(acl.err()).isEmpty();
         assertThat(acl.out()).contains("\"ugid\":\"" + HealthyAccess.TOKEN + "\"");
@@ -71,7 +71,7 @@ final class PracticeAccessTest {
     }
 
     @Test
-    void whatOneMemberWritesTheOthersHave() throws IOException, InterruptedException {
+    void writesReplicateToAllMembers() throws IOException, InterruptedException {
         Said made = run(1, "pveum user token add olga.operator@pve ci --expire 1999999999 --output-format json");
         assertThat(made.exit()).isZero();
         String secret = made.out().replaceAll("(?s).*\"value\":\"([^\"]+)\".*", "$1");
@@ -93,7 +93,7 @@ final class PracticeAccessTest {
     }
 
     @Test
-    void withoutQuorumNothingIsWritten() throws IOException, InterruptedException {
+    void writesFailWithoutQuorum() throws IOException, InterruptedException {
         cluster.share("/etc/holdfast-lab/lock-patience", "0.2").partition(cluster.node(1));
         String before = cluster.node(1).read("/etc/pve/user.cfg");
         Said refused = run(1, "pveum user modify olga.operator@pve --comment x");
@@ -107,7 +107,7 @@ final class PracticeAccessTest {
     }
 
     @Test
-    void theLargeClusterIsReadAsItIs() throws IOException, InterruptedException {
+    void largeAccessConfigurationIsParsed() throws IOException, InterruptedException {
         cluster.share(LargeAccess.at(Instant.now(), 8).files());
         Said users = run(2, "pveum user list --full --output-format json");
         assertThat(users.out().split("\"userid\":")).hasSize(LargeAccess.USERS + 1);
@@ -120,7 +120,7 @@ final class PracticeAccessTest {
     }
 
     @Test
-    void theApiOfAMemberLetsATokenDoWhatItMay() throws IOException, InterruptedException, GeneralSecurityException {
+    void apiEnforcesTokenPermissions() throws IOException, InterruptedException, GeneralSecurityException {
         cluster.share("/etc/holdfast-lab/refusal-delay", "0");
         PracticeNode node = cluster.node(2);
         int port = cluster.api(node);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the embedded members say of their quorum is what genuine ones were recorded to say in the same state. */
+/** The quorum output of embedded members matches recordings from real members in the same state. */
 @Tag("exhaustive")
 final class PracticeQuorumTest {
 
@@ -39,13 +39,13 @@ final class PracticeQuorumTest {
                 new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
     }
 
-    /** What the genuine programs said in a state, but for what differs from one day or cluster to the next. */
+    /** Returns the recorded output for a state, without the parts that vary by date or cluster. */
     private static String recorded(String file) throws IOException {
         return plain(Files.readString(Path.of("../engine/src/test/resources/corosync", file)));
     }
 
     private static String plain(String text) {
-        // Without quorum corosync leaves the highest node as it was.
+        // Without quorum, corosync does not update the highest node ID.
         return text.replaceAll("(?m)^Date: .*\n|^Ring ID: .*\n|^runtime.votequorum.highest_node_id .*\n", "")
                 .replace("practice", "lab")
                 .replaceAll("tls \\(str\\) = \\w+", "tls")
@@ -68,7 +68,7 @@ final class PracticeQuorumTest {
     }
 
     @Test
-    void threeInAgreement() throws IOException, InterruptedException {
+    void quorateClusterMatchesRecording() throws IOException, InterruptedException {
         cluster = PracticeCluster.start(3);
         saysAsRecorded(1, "quorate");
         saysAsRecorded(2, "quorate-seen-by-2");
@@ -79,7 +79,7 @@ final class PracticeQuorumTest {
     }
 
     @Test
-    void membersThatStopAndQuorumThatGoes() throws IOException, InterruptedException {
+    void stoppingMembersLosesQuorum() throws IOException, InterruptedException {
         cluster = PracticeCluster.start(3);
         cluster.stopCorosync(cluster.node(3));
         saysAsRecorded(1, "one-member-down");
@@ -100,7 +100,7 @@ final class PracticeQuorumTest {
     }
 
     @Test
-    void twoSidesEachWithItsRing() throws IOException, InterruptedException {
+    void partitionsHaveSeparateRings() throws IOException, InterruptedException {
         cluster = PracticeCluster.start(5);
         cluster.partition(cluster.node(4), cluster.node(5));
         assertThat(run(1, "corosync-quorumtool -s").out())
@@ -112,7 +112,7 @@ final class PracticeQuorumTest {
     }
 
     @Test
-    void oneOfTwoLinksIsDown() throws IOException, InterruptedException {
+    void failedLinkMatchesRecording() throws IOException, InterruptedException {
         cluster = PracticeCluster.start(3).links(2);
         saysAsRecorded(1, "two-links");
         cluster.cutLink(1, cluster.node(3));
@@ -124,7 +124,7 @@ final class PracticeQuorumTest {
     }
 
     @Test
-    void optionsOfTheQuorumSection() throws IOException, InterruptedException {
+    void quorumOptionsMatchRecordings() throws IOException, InterruptedException {
         cluster = PracticeCluster.start(4).quorum("auto_tie_breaker: 1");
         saysAsRecorded(1, "auto-tie-breaker");
         cluster.partition(cluster.node(3), cluster.node(4));
@@ -140,7 +140,7 @@ final class PracticeQuorumTest {
     }
 
     @Test
-    void aDeviceThatVotesOrDoesNot() throws IOException, InterruptedException {
+    void qdeviceStatesMatchRecordings() throws IOException, InterruptedException {
         cluster = PracticeCluster.start(2).device("ffsplit");
         saysAsRecorded(1, "device-ffsplit");
         saysAsRecorded(2, "device-ffsplit-seen-by-2");
@@ -160,7 +160,7 @@ final class PracticeQuorumTest {
     }
 
     @Test
-    void aMemberThatKeptItsOldConfiguration() throws IOException, InterruptedException {
+    void memberCanKeepOldConfiguration() throws IOException, InterruptedException {
         cluster = PracticeCluster.start(3);
         cluster.keepOldConfiguration(cluster.node(3));
         assertThat(run(3, "corosync-cmapctl totem.config_version").out()).isEqualTo("totem.config_version (u64) = 3\n");
@@ -176,7 +176,7 @@ final class PracticeQuorumTest {
     }
 
     @Test
-    void aHungFolderAnswersNobodyUntilItIsResumed() throws IOException, InterruptedException {
+    void hungClusterFileSystemBlocksUntilResumed() throws IOException, InterruptedException {
         cluster = PracticeCluster.start(2);
         cluster.node(2).hangClusterFiles();
         assertThat(run(2, "timeout 1 cat /etc/pve/.members").exit()).isEqualTo(124);
@@ -188,7 +188,7 @@ final class PracticeQuorumTest {
     }
 
     @Test
-    void guestsAndWhatWatchesOverThemAreTheSameOnAll() throws IOException, InterruptedException {
+    void guestAndHaFilesAreIdenticalOnAllMembers() throws IOException, InterruptedException {
         cluster = PracticeCluster.start(3);
         for (String file : new String[] {".vmlist", "ha/manager_status", "ha/resources.cfg", "nodes/pve1/lrm_status"}) {
             assertThat(run(3, "cat /etc/pve/" + file)).isEqualTo(run(1, "cat /etc/pve/" + file));

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nothing that a script says reaches the machine that a practice node runs on. */
+/** Scripts on a simulated node cannot affect the host. */
 final class TreeTest {
 
     @TempDir
@@ -73,22 +73,22 @@ final class TreeTest {
                 "python3",
                 "chown"
             })
-    void aCommandThatHasNoStandInDoesNotExist(String command) throws IOException, InterruptedException {
-        // Asked for only: should this ever fail, then not by running it.
+    void commandWithoutStandInDoesNotExist(String command) throws IOException, InterruptedException {
+        // Only look the command up, so that a failure of this test never runs it.
         for (String place : new String[] {"", "/usr/bin/", "/usr/sbin/", "/sbin/", "/bin/"}) {
             Ran ran = run("PATH=/usr/sbin:/usr/bin:/sbin:/bin; export PATH; command -v " + place + command);
             assertThat(ran).as(place + command).isEqualTo(new Ran(127, ""));
         }
     }
 
-    /** It may read, reckon and start what the node has. */
+    /** Perl may read files, compute, and start the node's programs. */
     @Test
-    void perlStartsTheNodesOwnProgramsAloneAndRemovesNothing() throws IOException, InterruptedException {
+    void perlStartsOnlyNodeProgramsAndCannotDeleteFiles() throws IOException, InterruptedException {
         tree.write("/etc/kept", "{\"a\":[1,2]}\n");
         assertThat(run("perl -MJSON::PP -e 'local $/; print scalar @{ JSON::PP->new->decode(<>)->{a} }' /etc/kept"))
                 .isEqualTo(new Ran(0, "2"));
         assertThat(run("perl -e 'print `uname -r`'")).isEqualTo(new Ran(0, "6.8.12-11-pve\n"));
-        // Asked for only, as above.
+        // Only a lookup, as above.
         assertThat(run("perl -e 'print `command -v useradd || echo none`'")).isEqualTo(new Ran(0, "none\n"));
         for (String harm : new String[] {"unlink(q(/etc/kept))", "rename(q(/etc/kept), q(x))"}) {
             assertThat(run("perl -e '" + harm + "'")).as(harm).satisfies(ran -> {
@@ -100,7 +100,7 @@ final class TreeTest {
     }
 
     @Test
-    void theClockIsNotSet() throws IOException, InterruptedException {
+    void dateCannotSetClock() throws IOException, InterruptedException {
         assertThat(run("date +%s").exit()).isZero();
         assertThat(run("date -u -d @0 +%H").output()).isEqualTo("00\n");
         assertThat(run("command -v date").output()).isEqualTo("/bin/date\n");
@@ -122,7 +122,7 @@ final class TreeTest {
                 "mkdir -p /usr/lib && echo x >/usr/lib/y | /usr/lib/y",
                 "echo x >/root/y | /root/y"
             })
-    void whatIsWrittenLandsInTheNodesDirectory(String script, String file) throws IOException, InterruptedException {
+    void writesAreRedirectedToNodeDirectory(String script, String file) throws IOException, InterruptedException {
         Ran ran = run(script);
         assertThat(ran).isEqualTo(new Ran(0, ""));
         assertThat(Files.exists(tree.at(file), java.nio.file.LinkOption.NOFOLLOW_LINKS))
@@ -134,7 +134,7 @@ final class TreeTest {
     }
 
     @Test
-    void whatIsReadIsTheNodesAndIsSaidAsTheNodeWould() throws IOException, InterruptedException {
+    void readsAreRedirectedAndShowNodePaths() throws IOException, InterruptedException {
         assertThat(run("cat /etc/passwd").output()).contains("/etc/passwd").doesNotContain(directory.toString());
         tree.write("/etc/hostname", "pve1\n");
         assertThat(run("cat /etc/hostname; readlink -f /etc/hostname").output()).isEqualTo("pve1\n/etc/hostname\n");
@@ -142,7 +142,7 @@ final class TreeTest {
     }
 
     @Test
-    void contentsInBase64StayWhatTheyAre() throws IOException, InterruptedException {
+    void base64ContentIsNotRedirected() throws IOException, InterruptedException {
         // "Include /etc/ssh/sshd_config.d/*.conf"
         assertThat(
                         run("echo SW5jbHVkZSAvZXRjL3NzaC9zc2hkX2NvbmZpZy5kLyouY29uZgo= | base64 -d >/etc/x; cat /etc/x | tr / _")
@@ -151,7 +151,7 @@ final class TreeTest {
     }
 
     @Test
-    void theSizesOfAScansAnswersAreThoseOfWhatIsSent() throws IOException, InterruptedException {
+    void reportedOutputSizesMatchSentBytes() throws IOException, InterruptedException {
         String script = """
                 d=/tmp/holdfast.%1$s; mkdir "$d" && cd "$d" || exit 1
                 ls -d /etc >a.o; : >a.e; echo 0 >a.r

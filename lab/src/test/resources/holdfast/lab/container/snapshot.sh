@@ -17,7 +17,7 @@ units() {
         awk '$1 !~ /^(systemd-|dbus)/ { print $1 }' | sort
 }
 tables() { nft list tables | sort; }
-# What cannot be restored.
+# Prints the state that cannot be restored.
 fixed() {
     findmnt -rno TARGET | grep -v '^/run/credentials/' | sort
     ls /sys/class/net
