@@ -30,13 +30,13 @@ final class ExitCodesTest {
         SortedMap<String, Map<String, String>> all = new TreeMap<>();
         collect(Main.line(Environment.ofProcess()), all);
         StringBuilder page = new StringBuilder("""
-                <!-- Generated from the verbs' help: edit that, then run the tests with -Dgolden.write=true. -->
+                <!-- Generated from the commands' help: edit that, then run the tests with -Dgolden.write=true. -->
                 # Exit codes
 
-                Verbs that are not listed end with 0, or with 2 for a mistake. 70 is a bug of holdfast: the last line names a file with
-                what happened, for a report.
+                Commands that are not listed exit with 0, or with 2 for a usage error. Exit code 70 is an internal error: the last line of
+                the output names a file with details for a bug report.
 
-                | verb | code | what it says |
+                | Command | Code | Meaning |
                 | --- | --- | --- |
                 """);
         all.forEach((verb, codes) -> codes.forEach((code, meaning) ->
