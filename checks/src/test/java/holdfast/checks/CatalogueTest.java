@@ -10,7 +10,7 @@ final class CatalogueTest {
 
     @ParameterizedTest
     @FieldSource("holdfast.checks.Catalogue#ALL")
-    void everyCheckHasATestOfItsName(Check<?> check) {
+    void everyCheckHasMatchingTestClass(Check<?> check) {
         assertThatCode(() -> Class.forName(check.getClass().getName() + "Test")).doesNotThrowAnyException();
     }
 }

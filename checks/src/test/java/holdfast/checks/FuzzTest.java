@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** As in the engine: what {@code bench/fuzz} tries for hours holds for a moment, too. */
+/** Briefly runs the fuzz targets that {@code bench/fuzz} runs for hours, as in the engine module. */
 final class FuzzTest {
 
     static List<FuzzTarget> targets() throws IOException {
@@ -18,7 +18,7 @@ final class FuzzTest {
     @ParameterizedTest
     @MethodSource("targets")
     @Timeout(value = 60, unit = TimeUnit.SECONDS)
-    void parsersKeepTheirPromises(FuzzTarget target) throws Throwable {
+    void parserInvariantsHold(FuzzTarget target) throws Throwable {
         target.run();
     }
 }

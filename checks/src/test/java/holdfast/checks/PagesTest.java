@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** docs/checks is what the code says; {@code -Dgolden.write=true} writes it anew. */
+/** docs/checks must match the code; {@code -Dgolden.write=true} regenerates it. */
 final class PagesTest {
 
     static final List<Check<?>> CHECKS = Catalogue.ALL;
@@ -25,13 +25,13 @@ final class PagesTest {
 
     @ParameterizedTest
     @FieldSource("CHECKS")
-    void thePageIsWhatTheCodeSays(Check<?> check) throws IOException {
+    void pageMatchesCode(Check<?> check) throws IOException {
         String name = check.getClass().getName().replace('.', '/');
         compare(DOCS.resolve(check.id() + ".md"), GENERATED.formatted(name + ".java and its page") + Pages.text(check));
     }
 
     @Test
-    void theIndexListsEveryCheck() throws IOException {
+    void indexListsEveryCheck() throws IOException {
         String rows = CHECKS.stream()
                 .map(check -> "| [`%1$s`](%1$s.md) | %2$s | %3$s | %4$s |"
                         .formatted(
@@ -50,7 +50,7 @@ final class PagesTest {
     }
 
     @Test
-    void noPageIsLeftOfACheckThatIsGone() throws IOException {
+    void removedChecksHaveNoPage() throws IOException {
         try (Stream<Path> files = Files.list(DOCS)) {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .containsExactlyInAnyOrderElementsOf(Stream.concat(

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** What a reviewer of {@code templates/} may rely on. */
+/** Guarantees that a reviewer of {@code templates/} can rely on. */
 final class TemplatesIndexTest {
 
     static final List<Snippet> SNIPPETS = TemplatesIndex.ALL;
@@ -25,7 +25,7 @@ final class TemplatesIndexTest {
     private static final Path DIRECTORY = Path.of("../templates");
 
     @Test
-    void everyTemplateStandsInTheIndexOnceAndInOrder() throws IOException {
+    void indexListsEveryTemplateOnceInOrder() throws IOException {
         try (Stream<Path> files = Files.walk(DIRECTORY)) {
             assertThat(SNIPPETS)
                     .extracting(one -> one.name() + ".ftl")
@@ -36,9 +36,9 @@ final class TemplatesIndexTest {
         }
     }
 
-    /** Our own templates are held to the rules of a user's. */
+    /** Built-in templates must follow the same rules as user templates. */
     @Test
-    void noTemplateHasAMistake() {
+    void allTemplatesAreValid() {
         assertThat(TemplatesIndex.load(Optional.of(DIRECTORY))
                         .replacement(SNIPPETS.getFirst().name()))
                 .isPresent();
@@ -46,7 +46,7 @@ final class TemplatesIndexTest {
 
     @ParameterizedTest
     @FieldSource("SNIPPETS")
-    void itsFirstRenderedLineNamesHoldfastAndTheCheck(Snippet snippet) {
+    void firstRenderedLineNamesHoldfastAndCheck(Snippet snippet) {
         assertThat(source(snippet).replaceAll("(?s)<#--.*?-->\n?", ""))
                 .startsWith("# Written by holdfast for the check " + snippet.check() + ".\n");
         assertThat(Catalogue.ALL).extracting(Check::id).contains(snippet.check());
@@ -55,7 +55,7 @@ final class TemplatesIndexTest {
     /** Decisions are made in Java, where they are tested. */
     @ParameterizedTest
     @FieldSource("SNIPPETS")
-    void itHasFewDirectives(Snippet snippet) {
+    void templateHasFewDirectives(Snippet snippet) {
         Matcher directive = Pattern.compile("<[#@](?!--)([a-z]*)").matcher(source(snippet));
         assertThat(directive.results().map(one -> one.group(1)))
                 .as("directives of " + snippet.name())
@@ -65,7 +65,7 @@ final class TemplatesIndexTest {
 
     @ParameterizedTest
     @FieldSource("SNIPPETS")
-    void itsVariablesAreAllUsed(Snippet snippet) {
+    void templateUsesAllItsVariables(Snippet snippet) {
         assertThat(snippet.variables())
                 .allSatisfy(variable -> assertThat(source(snippet)).contains(variable.name()));
         assertThat(snippet.target()).startsWith("/etc/");

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A list is the state that it was made from, and nothing else. */
+/** An exported list matches the state it was exported from, and no other. */
 final class AccessDiffTest {
 
     private static final String STATE = """
@@ -53,7 +53,7 @@ final class AccessDiffTest {
         return AccessDiff.of(list(STATE), config(STATE.replace(from, to)));
     }
 
-    /** The list as a policy has it when it was written into a file and read again. */
+    /** Returns the list after a round trip through a policy file. */
     private static AccessList adopted(AccessList list) {
         String yaml = YamlWriter.write(Map.of("access", Map.of("lists", List.of(PolicyKeys.plain(list)))));
         Problems problems = new Problems();
@@ -63,10 +63,10 @@ final class AccessDiffTest {
         return policy.access().lists().get(0);
     }
 
-    // ------------------------------------------------------------------ nothing differs from itself
+    // ------------------------------------------------------------------ round trip
 
     @Test
-    void anExportThatWasAdoptedIsNoDifference() {
+    void exportedListMatchesItsSource() {
         Property.tries(600).forAll(UserFiles.any(), file -> {
             for (Privileges release : List.of(Privileges.PVE_8, Privileges.PVE_9)) {
                 UserConfig config = UserConfig.parse(file, release);
@@ -77,9 +77,9 @@ final class AccessDiffTest {
         });
     }
 
-    /** Every line that changes what a cluster has, of those that are compared, is a difference in both directions. */
+    /** Every change to a compared attribute is a difference. */
     @Test
-    void whatIsNotTheSameDiffers() {
+    void differentStatesProduceDifferences() {
         Property.tries(600).forAll(UserFiles.any(), UserFiles.any(), (one, other) -> {
             UserConfig first = config(one);
             UserConfig second = config(other);
@@ -89,7 +89,7 @@ final class AccessDiffTest {
         });
     }
 
-    /** Whether nothing that is compared differs, found out another way: by the lists' own equality. */
+    /** Whether all compared attributes are equal, determined independently by comparing the exported lists. */
     private static boolean same(UserConfig one, UserConfig other) {
         return comparable(AccessExport.of(Optional.empty(), one, List.of()))
                 .equals(comparable(AccessExport.of(Optional.empty(), other, List.of())));
@@ -106,15 +106,15 @@ final class AccessDiffTest {
                 new java.util.HashSet<>(list.acl()));
     }
 
-    // ------------------------------------------------------------------ what a single change is called
+    // ------------------------------------------------------------------ single changes
 
     @Test
-    void theStateItselfDoesNotDiffer() {
+    void unchangedStateHasNoDifferences() {
         assertThat(AccessDiff.of(list(STATE), config(STATE))).isEmpty();
     }
 
     @Test
-    void oneLineMoreIsOneDifferenceMore() {
+    void eachAdditionIsOneDifference() {
         assertThat(changed("user:ci@pve:1:0::::::\n", "user:ci@pve:1:0::::::\nuser:eve@pve:1:0::::::\n"))
                 .containsExactly(
                         new Difference(Kind.MORE, What.USER, "eve@pve", "", "enabled, never expires", 5, false));
@@ -133,7 +133,7 @@ final class AccessDiffTest {
     }
 
     @Test
-    void whatIsGoneIsLess() {
+    void removalsAreReported() {
         assertThat(changed("acl:0:/vms/100:ci@pve!deploy:Backup:\n", ""))
                 .containsExactly(new Difference(
                         Kind.LESS, What.ACL, "Backup on /vms/100 for ci@pve!deploy", "not below", "", 0, false));
@@ -149,7 +149,7 @@ final class AccessDiffTest {
     }
 
     @Test
-    void whatKeptAdministratorsOutIsMissedAsSuch() {
+    void removedNoAccessOfAdministratorIsAdministrative() {
         for (String subject : List.of("alice@pve", "@operators")) {
             String state = STATE.replace("/nodes:@operators", "/nodes/pve1:" + subject);
             String without = state.replace("acl:1:/nodes/pve1:%s:NoAccess:\n".formatted(subject), "");
@@ -163,7 +163,7 @@ final class AccessDiffTest {
     }
 
     @Test
-    void whatChangedIsOtherwise() {
+    void modificationsAreReported() {
         assertThat(changed("user:carol@pve:0:", "user:carol@pve:1:"))
                 .containsExactly(new Difference(
                         Kind.OTHERWISE,
@@ -203,7 +203,7 @@ final class AccessDiffTest {
     }
 
     @Test
-    void aBuiltInRoleCountsWhereALineChangesIt() {
+    void builtInRoleDiffersOnlyIfExtended() {
         assertThat(changed("role:Backup:", "role:PVEAuditor:Sys.Modify:\nrole:Backup:"))
                 .singleElement()
                 .satisfies(one -> {
@@ -212,12 +212,12 @@ final class AccessDiffTest {
                     assertThat(one.administrative()).isTrue();
                 });
         assertThat(changed("role:Backup:", "role:PVEAuditor:Sys.Audit:\nrole:Backup:"))
-                .as("a line that adds what is there already")
+                .as("a line that adds an existing privilege")
                 .isEmpty();
     }
 
     @Test
-    void rootIsThereWithoutALine() {
+    void rootExistsImplicitly() {
         assertThat(changed("user:root@pam:1:0::::::\n", "")).isEmpty();
         assertThat(changed("user:root@pam:1:", "user:root@pam:0:")).hasSize(1);
         AccessList silent = new AccessList(Optional.empty(), List.of(), List.of(), List.of(), List.of(), List.of());
@@ -225,7 +225,7 @@ final class AccessDiffTest {
     }
 
     @Test
-    void theTimeOfDayOfAnExpiryIsNotCompared() {
+    void expiryTimeOfDayIsIgnored() {
         assertThat(changed("carol@pve:0:1893499200", "carol@pve:0:1893456000")).isEmpty();
         assertThat(changed("carol@pve:0:1893499200", "carol@pve:0:1893455999")).hasSize(1);
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The shell text itself, run by the real sh, awk, sed and perl on files of a directory of its own. */
+/** Runs the probe scripts with the real sh, awk, sed and perl on files in a temporary directory. */
 final class AccessFilesTest {
 
     private static final String SECRET = "PLANTED-SECRET";
@@ -109,7 +109,7 @@ final class AccessFilesTest {
     }
 
     @Test
-    void noSecretLeavesTheNode() throws Exception {
+    void noSecretLeavesNode() throws Exception {
         write("etc/pve/user.cfg", """
                 user:root@pam:1:0:::::x:
                 user:old@pve:1:0:::::PLANTED-SECRET:more PLANTED-SECRET:
@@ -186,9 +186,9 @@ final class AccessFilesTest {
         assertThat(files.mayHaveGuest(101)).isFalse();
     }
 
-    /** As pveum of Proxmox VE 8.4 writes them, and as a directory that is synchronised does. */
+    /** One encoding is written by pveum of Proxmox VE 8.4, the other by a realm sync. */
     @Test
-    void namesAreReadInBothEncodingsAndStayApart() throws Exception {
+    void namesInBothEncodingsRemainDistinct() throws Exception {
         write("bin/getent", "#!/bin/sh\n[ \"$3\" = kim ]  || exit 2\n");
         assertThat(root.resolve("bin/getent").toFile().setExecutable(true)).isTrue();
         Files.write(root.resolve("etc/pve/user.cfg"), """
@@ -239,7 +239,7 @@ final class AccessFilesTest {
     }
 
     @Test
-    void mappedDevicesAndZonesAreTheirPaths() throws Exception {
+    void mappingsAndZonesAreReadAsAclPaths() throws Exception {
         write("etc/pve/mapping/pci.cfg", "gpu\n\tmap id=10de:2204,node=pve1,path=0000:01:00\n\nnic-2\n\tmap x\n");
         write("etc/pve/sdn/zones.cfg", "simple: blue\n\tipam pve\n\nvlan: green\n\tbridge vmbr0\n");
         assertThat(read(AccessFiles.PROBE).resources())
@@ -248,7 +248,7 @@ final class AccessFilesTest {
     }
 
     @Test
-    void backupsLieWhereTheContentSaysSo() throws Exception {
+    void backupStoragesAreSelectedByContentType() throws Exception {
         write("etc/pve/storage.cfg", """
                 dir: local
                 \tpath /var/lib/vz
@@ -275,9 +275,9 @@ final class AccessFilesTest {
                 .isEqualTo(Reading.known(new java.util.TreeMap<>(java.util.Map.of("nas", "nfs", "vault", "pbs"))));
     }
 
-    /** Proxmox VE makes a storage of that name where nobody did. */
+    /** Proxmox VE defines the storage "local" implicitly. */
     @Test
-    void backupsLieOnLocalUnlessItIsToldOtherwise() throws Exception {
+    void localIsDefaultBackupStorage() throws Exception {
         var local = Reading.known(new java.util.TreeMap<>(java.util.Map.of("local", "dir")));
         assertThat(read(AccessFiles.PROBE).backupStorages()).isEqualTo(local);
         write("etc/pve/storage.cfg", "zfspool: tank\n\tpool tank\n");
@@ -285,7 +285,7 @@ final class AccessFilesTest {
     }
 
     @Test
-    void aFreshNodeHasNoneOfTheFiles() throws Exception {
+    void freshNodeWithoutFilesHasDefaults() throws Exception {
         AccessFiles files = read(AccessFiles.PROBE);
         assertThat(files.config().users().keySet()).containsExactly("root@pam");
         assertThat(files.realms().keySet()).containsExactly("pam", "pve");
@@ -295,7 +295,7 @@ final class AccessFilesTest {
     }
 
     @Test
-    void aBrokenFileOfSecondFactorsIsUnknownAndKeepsItsText() throws Exception {
+    void corruptTfaConfigIsUnknownAndNotDisclosed() throws Exception {
         write("etc/pve/priv/tfa.cfg", "{\"users\":{\"root@pam\": PLANTED-SECRET");
         assertThat(read(AccessFiles.PROBE).factors()).isInstanceOf(Reading.Unknown.class);
         write("etc/pve/priv/tfa.cfg", "root@pam:oath:SlBCU1dZM0RQRUhQSzNQWFA=\n");
@@ -306,13 +306,13 @@ final class AccessFilesTest {
     }
 
     @Test
-    void withoutTheClusterFileSystemNothingIsKnown() throws Exception {
+    void unmountedClusterFileSystemIsUnknown() throws Exception {
         Files.delete(root.resolve("etc/pve/local"));
         assertThat(parse(AccessFiles.PROBE, run(AccessFiles.PROBE))).isInstanceOf(Reading.Unknown.class);
     }
 
     @Test
-    void theGenuineFilesAreTheSameAfterTheNodeReducedThem() throws Exception {
+    void redactionPreservesRecordedFiles() throws Exception {
         String genuine = PermissionsTest.recorded("pve8/user-cfg.txt");
         write("etc/pve/user.cfg", genuine);
         write("etc/pve/domains.cfg", PermissionsTest.recorded("pve8/domains-cfg.txt"));
@@ -340,7 +340,7 @@ final class AccessFilesTest {
     }
 
     @Test
-    void theLogIsCountedByUserAddressAndDay() throws Exception {
+    void logIsSummarizedByUserAddressAndDay() throws Exception {
         write(
                 LOG,
                 call("::ffff:172.17.0.5", "svc@pve!restic", 21, 200)
@@ -364,7 +364,7 @@ final class AccessFilesTest {
                 .containsKey("svc@pve!restic");
     }
 
-    /** logrotate names them by number or by date, and packs them when it is told to. */
+    /** logrotate names the files by number or date, and optionally compresses them. */
     @Test
     void everyRotatedFileIsCounted() throws Exception {
         write(LOG, call("10.0.0.1", "a@pve", 22, 200));
@@ -375,7 +375,7 @@ final class AccessFilesTest {
     }
 
     @Test
-    void aLogIsWholeUntilTheFirstOfItWasThrownAway() throws Exception {
+    void logIsCompleteUntilOldestFileIsRotatedOut() throws Exception {
         write(LOG, "");
         assertThat(read(AccessLog.PROBE).whole()).isFalse();
         write("etc/logrotate.d/pve", "/var/log/pveproxy/access.log {\n        rotate 2\n\tdaily\n}\n");
@@ -386,7 +386,7 @@ final class AccessFilesTest {
     }
 
     @Test
-    void daysOfAWrongClockDoNotReachBack() throws Exception {
+    void entriesFromWrongClockDoNotExtendCoverage() throws Exception {
         write(
                 LOG,
                 call("10.0.0.1", "a@pve", 21, 200).replace("/2026:", "/2020:")
@@ -396,14 +396,14 @@ final class AccessFilesTest {
         assertThat(read(AccessLog.PROBE).since()).hasValue(LocalDate.of(2026, 11, 20));
     }
 
-    /** As if a node's log might have 300 bytes. */
+    /** Reads the log with a size limit of 300 bytes. */
     private AccessLog limited() throws Exception {
         Output output = run(logCommand().replace("'" + (64 << 20) + "'", "300"));
         return ((Reading.Known<AccessLog>) parse(AccessLog.PROBE, output)).value();
     }
 
     @Test
-    void ofALongLogTheNewestIsCountedAndTheRestNotClaimed() throws Exception {
+    void oversizedLogCoversOnlyNewestEntries() throws Exception {
         write("etc/logrotate.d/pve", "rotate 7\n");
         write(LOG, call("10.0.0.1", "a@pve", 22, 200).repeat(2));
         write(LOG + ".1", call("10.0.0.1", "b@pve", 21, 200).repeat(9));
@@ -425,20 +425,20 @@ final class AccessFilesTest {
     private static final String RESOURCES = "GET /api2/json/cluster/resources";
 
     @Test
-    void aScriptThatLogsInIsToldFromABrowserThatRenewsItsTicket() throws Exception {
+    void scriptLoginIsDistinguishedFromBrowserTicketRenewal() throws Exception {
         StringBuilder log = new StringBuilder();
         for (int hour = 10; hour < 14; hour++) {
-            // A browser that nobody has touched for days, with the files of the page in its cache.
+            // A browser that has been idle for days, with the page's files in its cache.
             log.append(line("192.0.2.7", "ann@pve", hour + ":00:01", RESOURCES))
                     .append(line("192.0.2.7", "-", hour + ":00:02", TICKET))
                     .append(line("192.0.2.7", "ann@pve", hour + ":00:03", "GET /api2/json/cluster/tasks"))
-                    // Behind the same address, a script; and a token, which needs no login.
+                    // A script behind the same address, and a token, which needs no login.
                     .append(line("192.0.2.7", "-", hour + ":30:59", TICKET))
                     .append(line("192.0.2.7", "bot@pve", hour + ":31:00", RESOURCES))
                     .append(line("192.0.2.7", "bot@pve", hour + ":31:01", RESOURCES))
                     .append(line("192.0.2.7", "ci@pve!run", hour + ":31:01", RESOURCES));
         }
-        // One who mistyped, one who came through the login window, and one who has had his ticket for long.
+        // A mistyped password, a login through the login dialog, and a user with an older ticket.
         log.append(line("192.0.2.8", "-", "10:00:00", TICKET).replace(" 200 ", " 401 "))
                 .append(line("192.0.2.8", "-", "10:00:09", "POST /api2/extjs/access/ticket"))
                 .append(line("192.0.2.8", "eve@pve", "10:00:10", "GET /api2/extjs/version"))
@@ -472,9 +472,9 @@ final class AccessFilesTest {
                         .toInstant()));
     }
 
-    /** However the log grows and is rotated between two counts. */
+    /** Holds regardless of how the log grows and is rotated between two counts. */
     @Test
-    void aCountThatGoesOnSaysWhatANewOneSays() throws Exception {
+    void incrementalCountMatchesFullCount() throws Exception {
         Random random = new Random(18);
         String known = "";
         StringBuilder today = new StringBuilder();
@@ -495,7 +495,7 @@ final class AccessFilesTest {
                                     login ? TICKET : random.nextInt(12) == 0 ? "GET /api2/extjs/nodes" : RESOURCES)
                             .replace("[21/", "[%02d/".formatted(day)));
                 }
-                // Not rewritten, or it would be another file.
+                // Written in place, so that it remains the same file.
                 Files.createDirectories(root.resolve(LOG).getParent());
                 Files.writeString(
                         root.resolve(LOG), today, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING);
@@ -524,7 +524,7 @@ final class AccessFilesTest {
             yesterday = today.toString();
             today.setLength(0);
         }
-        assertThat(gone).as("counts that went on").isGreaterThan(15);
+        assertThat(gone).as("incremental counts").isGreaterThan(15);
     }
 
     private static AccessLog known(Reading<AccessLog> reading) {
@@ -532,7 +532,7 @@ final class AccessFilesTest {
     }
 
     @Test
-    void aLogThatWasWrittenAnewIsCountedAnew() throws Exception {
+    void rewrittenLogIsCountedFromStart() throws Exception {
         write(LOG, call("10.0.0.1", "a@pve", 20, 200).repeat(3));
         String first = count("");
         assertThat(count(LogCount.end(first))).startsWith("continued").doesNotContain("use\t");
@@ -545,7 +545,7 @@ final class AccessFilesTest {
     }
 
     @Test
-    void aLogThatCannotBeReadIsUnknown() throws Exception {
+    void unreadableLogIsUnknown() throws Exception {
         Probe<AccessLog> probe = AccessLog.PROBE;
         assertThat(parse(probe, run(probe))).isInstanceOf(Reading.Unknown.class);
         write("var/log/pveproxy/access.log", "");

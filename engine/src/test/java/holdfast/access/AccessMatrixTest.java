@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The rows say what Proxmox VE allows, no more and no less. */
+/** The rows match exactly what Proxmox VE allows. */
 final class AccessMatrixTest {
 
     private static final long NOW = 1_800_000_000L;
@@ -28,9 +28,9 @@ final class AccessMatrixTest {
         return AccessMatrix.of(UserConfig.parse(text, Privileges.PVE_8), query, NOW);
     }
 
-    /** "Who may do this here?" has the same answer as asking for everybody, one after the other. */
+    /** A query by privilege and path gives the same result as checking each subject individually. */
     @Test
-    void whoIsInARowIsWhoMay() {
+    void rowsListExactlyTheAllowedSubjects() {
         Property.tries(500).forAll(UserFiles.any(), privileges(), paths(), (file, privilege, path) -> {
             UserConfig config = UserConfig.parse(file, Privileges.PVE_8);
             Permissions permissions = new Permissions(config);
@@ -50,9 +50,9 @@ final class AccessMatrixTest {
         });
     }
 
-    /** What is looked up once for many paths is what each of them has. */
+    /** A shared lookup for many paths must give the correct result for each of them. */
     @Test
-    void severalPathsAreLikeOneAfterTheOther() {
+    void multiPathQueryMatchesIndividualQueries() {
         Property.tries(300).forAll(UserFiles.any(), file -> {
             List<String> several = List.of(
                     "/",
@@ -74,9 +74,9 @@ final class AccessMatrixTest {
         });
     }
 
-    /** Every entry that counts for somebody is a row of that path, with the line that it stands on. */
+    /** Every entry that is effective for a subject appears as a row for its path. */
     @Test
-    void everyEntryThatCountsIsARow() {
+    void everyEffectiveEntryHasRow() {
         Property.tries(500).forAll(UserFiles.any(), file -> {
             UserConfig config = UserConfig.parse(file, Privileges.PVE_8);
             Permissions permissions = new Permissions(config);
@@ -124,7 +124,7 @@ final class AccessMatrixTest {
     }
 
     @Test
-    void eachRowSaysWhereItComesFromAndWhetherItCounts() {
+    void rowsShowOriginAndState() {
         assertThat(words(matrix("""
                         user:a@pve:1:0::::::
                         user:off@pve:0:0::::::
@@ -156,7 +156,7 @@ final class AccessMatrixTest {
     }
 
     @Test
-    void aUsersOwnEntryHidesTheGroups() {
+    void userEntryHidesGroupEntry() {
         assertThat(words(matrix(
                         "user:a@pve:1:0::::::\ngroup:g:a@pve::\nacl:1:/:@g:Administrator:\nacl:1:/:a@pve:NoAccess:\n",
                         EVERYTHING)))
@@ -164,7 +164,7 @@ final class AccessMatrixTest {
                 .noneMatch(row -> row.startsWith("a@pve: Administrator"));
     }
 
-    /** The largest user.cfg that there can be has about so many. */
+    /** About as many entries as the largest possible user.cfg. */
     @Test
     void tenThousandEntriesAreListedCompletely() {
         List<String> lines = new ArrayList<>();
@@ -180,9 +180,9 @@ final class AccessMatrixTest {
         assertThat(matrix.cut()).isFalse();
     }
 
-    /** A thousand members of a group that has ten thousand entries: ten million rows that nobody reads. */
+    /** A group with a thousand members and ten thousand entries would produce ten million rows. */
     @Test
-    void whatWouldNeverEndIsCutAndSaysSo() {
+    void oversizedMatrixIsTruncatedAndFlagged() {
         List<String> lines = new ArrayList<>();
         List<String> members = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
@@ -202,9 +202,11 @@ final class AccessMatrixTest {
         assertThat(none.cut()).isTrue();
     }
 
-    /** Proxmox VE limits neither: one long name is told whole, a thousand times the longest is not. */
+    /**
+     * Proxmox VE does not limit name length. One long name is shown in full; a thousand very long ones are truncated.
+     */
     @Test
-    void aLongNameIsToldWholeUntilItIsTooMuch() {
+    void longNamesAreKeptUpToTotalSizeLimit() {
         String name = "g".repeat(1500);
         AccessMatrix one = matrix(
                 "user:u1@pve:1:0::::::\ngroup:%1$s:u1@pve::\nacl:1:/storage/%1$s:@%1$s:PVEAuditor:\n".formatted(name),
@@ -219,9 +221,9 @@ final class AccessMatrixTest {
         assertThat(matrix(many.toString(), EVERYTHING).cut()).isTrue();
     }
 
-    /** What is below a path and has no entry of its own is like its neighbours: it is looked up once. */
+    /** Sibling paths without their own entries have the same permissions, so they are looked up once. */
     @Test
-    void everyGuestOfALargeClusterIsListed() {
+    void everyGuestOfLargeClusterIsListed() {
         List<String> lines = new ArrayList<>(List.of("acl:0:/vms:u1@pve:PVEVMUser:", "pool:p::105:tank:"));
         for (int i = 0; i < 1000; i++) {
             lines.add("user:u%d@pve:1:0::::::".formatted(i));

@@ -24,7 +24,7 @@ final class ApiUseTest {
         return new AccessLog.Use(who, address, day(day), 3, 1);
     }
 
-    /** A member's log that begins on a day. */
+    /** Returns a member's log that starts on the given day. */
     private static AccessLog log(int since, boolean whole, AccessLog.Use... uses) {
         return new AccessLog(
                 List.of(uses),
@@ -41,7 +41,7 @@ final class ApiUseTest {
     }
 
     @Test
-    void scansThatFollowEachOtherKnowAllThatTheFirstKnew() {
+    void consecutiveScansAccumulateHistory() {
         Memory memory = scan(Memory.NONE, 8, log(1, false, use("ann@pve", "192.0.2.1", 3)));
         memory = scan(memory, 15, log(8, false, use("ann@pve", "192.0.2.2", 9), use("bob@pve", "192.0.2.2", 9)));
         memory = scan(memory, 22, log(15, false));
@@ -54,7 +54,7 @@ final class ApiUseTest {
     }
 
     @Test
-    void whatTheLogsForgotBetweenTwoScansIsNotClaimedToBeKnown() {
+    void gapBetweenScansResetsCoverage() {
         Memory memory = scan(Memory.NONE, 8, log(1, false, use("ann@pve", "192.0.2.1", 3)));
         memory = scan(memory, 20, log(13, false));
         assertThat(memory.told()).contains(new Days(day(13), day(20)));
@@ -62,16 +62,16 @@ final class ApiUseTest {
     }
 
     @Test
-    void theShortestLogDecidesUnlessItsNodeIsNew() {
+    void shortestLogDeterminesCoverageUnlessNodeIsNew() {
         assertThat(scan(Memory.NONE, 8, log(1, false), log(5, false)).told()).contains(new Days(day(5), day(8)));
         assertThat(scan(Memory.NONE, 8, log(1, false), log(5, true)).told()).contains(new Days(day(1), day(8)));
         Memory memory = scan(Memory.NONE, 8, log(1, false));
         assertThat(scan(memory, 15, log(8, false), log(14, true)).told()).contains(new Days(day(1), day(15)));
     }
 
-    /** Logs that begin anew may have been emptied. */
+    /** A log that starts again may have been truncated. */
     @Test
-    void whatNoLogTellsIsNotClaimedToBeKnown() {
+    void emptyLogsDoNotExtendCoverage() {
         AccessLog empty =
                 new AccessLog(List.of(), List.of(), new TreeSet<>(), Optional.empty(), /* whole= */ true, false);
         Memory memory = scan(scan(Memory.NONE, 1, empty), 30, empty);
@@ -79,7 +79,7 @@ final class ApiUseTest {
     }
 
     @Test
-    void whoWasDeletedAndIsBackIsNew() {
+    void recreatedAccountIsNew() {
         Memory memory = new ApiUse(log(1, false), /* complete= */ true, Set.of("root@pam", "ann@pve"), day(8))
                 .after(scan(Memory.NONE, 1, log(1, false)));
         memory = scan(memory, 15, log(8, false));
@@ -89,7 +89,7 @@ final class ApiUseTest {
     }
 
     @Test
-    void aScanOfSomeMembersAddsWhatItSawAndNoDays() {
+    void partialScanAddsUsesButNoCoverage() {
         Memory memory = scan(Memory.NONE, 8, log(1, false));
         memory = new ApiUse(log(8, false, use("ann@pve", "192.0.2.1", 9)), /* complete= */ false, Set.of(), day(10))
                 .after(memory);
@@ -98,7 +98,7 @@ final class ApiUseTest {
     }
 
     @Test
-    void whoWasOnlyRefusedOrOnADayToComeWasNotThere() {
+    void rejectedAndFutureRequestsAreNotUses() {
         Memory memory = scan(
                 Memory.NONE,
                 8,
@@ -112,7 +112,7 @@ final class ApiUseTest {
     }
 
     @Test
-    void anAccountThatCameLaterIsNew() {
+    void accountCreatedLaterIsNew() {
         Memory memory = scan(Memory.NONE, 8, log(1, false));
         memory = new ApiUse(log(8, false), /* complete= */ true, Set.of("root@pam", "new@pve"), day(12)).after(memory);
         assertThat(memory.newSince("root@pam")).isEmpty();
@@ -121,7 +121,7 @@ final class ApiUseTest {
     }
 
     @Test
-    void manyAddressesAndFormerAccountsTakeNoRoomForEver() {
+    void addressesAndFormerAccountsArePruned() {
         List<AccessLog.Use> uses = new ArrayList<>();
         for (int i = 1; i <= 100; i++) {
             uses.add(use("ann@pve", "2001:db8::" + i, i));

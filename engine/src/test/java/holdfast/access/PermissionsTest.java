@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The promises are Proxmox VE's: what the genuine programs said of the same user.cfg, and a second, slow model. */
+/** Compares the results with output recorded from Proxmox VE for the same user.cfg, and with a slow reference model. */
 final class PermissionsTest {
 
     static String recorded(String file) throws IOException {
@@ -47,7 +47,7 @@ final class PermissionsTest {
         "pve9, pveum-token-permissions-auto, root@pam!auto",
         "pve9, pveum-token-permissions-ci, alice@pve!ci"
     })
-    void whatThePveumOfTheGenuineNodeListed(String release, String file, String subject) throws IOException {
+    void permissionsMatchRecordedPveumOutput(String release, String file, String subject) throws IOException {
         Permissions permissions = new Permissions(config(release));
         JsonNode listed = JsonMapper.builder().build().readTree(recorded(release + "/" + file + ".txt"));
         SortedMap<String, SortedMap<String, Boolean>> wanted = new TreeMap<>();
@@ -63,7 +63,7 @@ final class PermissionsTest {
 
     @ParameterizedTest
     @CsvSource({"pve8", "pve9"})
-    void theRolesOfTheReleaseAreTheGenuineOnes(String release) throws IOException {
+    void builtInRolesMatchRecordedRoles(String release) throws IOException {
         UserConfig config = config(release);
         JsonNode listed = JsonMapper.builder().build().readTree(recorded(release + "/pveum-role-list.txt"));
         assertThat(listed.size()).isEqualTo(config.roles().size());
@@ -79,7 +79,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void aSecondModelAgreesOnEveryPath() {
+    void referenceModelAgreesOnEveryPath() {
         Property.tries(1000).forAll(Gen.longs(), seed -> {
             SlowAccess slow = new SlowAccess(seed);
             String file = slow.userConfig();
@@ -97,7 +97,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void anAnswerSaysWhatThePrivilegesSay() {
+    void accessDecisionMatchesEffectivePrivileges() {
         Property.tries(200).forAll(Gen.longs(), seed -> {
             SlowAccess slow = new SlowAccess(seed);
             String file = slow.userConfig();
@@ -122,7 +122,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void theEntryThatGrantsIsNamedWithItsLine() {
+    void grantingEntryIsReportedWithLineNumber() {
         Permissions permissions = of(
                 "user:ci@pve:1:0::::::",
                 "token:ci@pve!ansible:0:0::",
@@ -137,7 +137,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void aTokenWhoseUserHasNothingHasNothing() {
+    void tokenOfUserWithoutPermissionsIsDenied() {
         Permissions permissions =
                 of("user:svc@pve:1:0::::::", "token:svc@pve!t1:0:1::", "acl:1:/vms:svc@pve!t1:PVEVMAdmin:");
         Answer answer = Answer.of(permissions, Principal.token("svc@pve!t1"), "VM.PowerMgmt", "/vms/100", 0);
@@ -147,7 +147,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void disabledAndExpiredSubjectsMayNothing() {
+    void disabledAndExpiredSubjectsAreDenied() {
         Permissions permissions = of(
                 "user:a@pve:0:0::::::",
                 "user:b@pve:1:500::::::",
@@ -165,12 +165,12 @@ final class PermissionsTest {
                 .isEqualTo("the token expired on 1970-01-01");
         assertThat(Answer.of(permissions, Principal.user("b@pve"), "Sys.Audit", "/", 500)
                         .allowed())
-                .as("the second itself still counts: expire < now")
+                .as("still valid in the second of expiry: expire < now")
                 .isTrue();
     }
 
     @Test
-    void aDeeperGrantDefeatsNoAccess() {
+    void deeperGrantOverridesNoAccess() {
         Permissions permissions =
                 of("user:a@pve:1:0::::::", "acl:1:/vms:a@pve:NoAccess:", "acl:1:/vms/100:a@pve:PVEVMUser:");
         assertThat(permissions.at(Principal.user("a@pve"), "/vms/100").has("VM.Console"))
@@ -181,7 +181,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void anEntryThatIsReplacedIsNamed() {
+    void overriddenEntryIsReported() {
         Permissions permissions = of(
                 "user:a@pve:1:0::::::",
                 "group:ops:a@pve::",

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** domains.cfg as Proxmox VE takes it, line by line. */
+/** domains.cfg is parsed line by line as Proxmox VE does. */
 final class RealmTest {
 
     private static final String HEAD = "ldap: office\n\tserver1 ldap.example.org\n";
@@ -17,14 +17,14 @@ final class RealmTest {
     }
 
     @Test
-    void ofTwoEqualOptionsTheFirstCounts() {
+    void firstOfDuplicateOptionsWins() {
         Realm realm = office("\tmode ldap\n\tverify 0\n\tmode ldaps\n\tverify 1\n");
         assertThat(realm.mode()).isEqualTo("ldap");
         assertThat(realm.flag("verify")).isFalse();
     }
 
     @Test
-    void oneThatProxmoxDoesNotTakeIsNone() {
+    void invalidOptionValueIsIgnored() {
         assertThat(office("\tmode tls\n\tmode ldaps\n").mode()).isEqualTo("ldaps");
         assertThat(office("\ttfa type=sms\n\ttfa type=oath,digits=8\n").requiredFactor())
                 .hasValue("oath");
@@ -33,26 +33,26 @@ final class RealmTest {
 
     @ParameterizedTest
     @CsvSource({"verify 1, true", "verify, true", "verify yes, false", "verify on, false", "verify 0, false"})
-    void aSwitchIsOnByOneOrByNothing(String option, boolean on) {
+    void flagIsEnabledByOneOrEmptyValue(String option, boolean on) {
         assertThat(office("\t" + option + "\n").flag("verify")).isEqualTo(on);
     }
 
     @Test
-    void onlyALineWithoutAnythingEndsASection() {
+    void onlyEmptyLineEndsSection() {
         assertThat(office(" \n\tmode ldaps\n").mode()).isEqualTo("ldaps");
         assertThat(office("# a remark\n  # another\n\tmode ldaps\n").mode()).isEqualTo("ldaps");
         assertThat(office("\n\tmode ldaps\n").mode()).isEqualTo("ldap");
     }
 
     @Test
-    void aHeaderInsideOfASectionIsIgnored() {
+    void headerInsideSectionIsIgnored() {
         String branch = "ad: branch\n\tmode ldaps\n\nopenid: sso\n";
         assertThat(Realm.parse(HEAD + branch)).containsOnlyKeys("office", "pam", "pve", "sso");
         assertThat(office(branch).mode()).isEqualTo("ldaps");
     }
 
     @Test
-    void aSectionOfNoKnownTypeIsSkippedToItsEnd() {
+    void sectionOfUnknownTypeIsSkipped() {
         assertThat(Realm.parse("kerberos: office\n\tmode ldaps\nldap: office\n\nLDAP: branch\n"))
                 .containsOnlyKeys("branch", "pam", "pve");
     }

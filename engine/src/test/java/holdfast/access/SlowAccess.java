@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Permissions worked out a second time, as plainly as the documentation tells them and without a thought for speed: no
- * tree, no index, every question asks every entry.
+ * A reference implementation of permissions that follows the documentation literally. It has no tree and no index:
+ * every query scans all entries.
  */
 final class SlowAccess {
 
@@ -79,7 +79,7 @@ final class SlowAccess {
         }
     }
 
-    /** Of two groups with one role at one path, Proxmox VE lets chance decide which of them says whether it counts below. */
+    /** If two groups have the same role on the same path, Proxmox VE picks the propagate flag of either at random. */
     private boolean twoGroupsDiffer(Entry entry) {
         return entry.who().startsWith("@")
                 && entries.stream()
@@ -93,7 +93,7 @@ final class SlowAccess {
         return items.get(random.nextInt(items.size()));
     }
 
-    /** The same as user.cfg has it. */
+    /** Returns this configuration as a user.cfg. */
     String userConfig() {
         StringBuilder text = new StringBuilder();
         USERS.forEach(user -> text.append("user:" + user + ":1:0::::::\n"));
@@ -131,7 +131,7 @@ final class SlowAccess {
         return all;
     }
 
-    /** Privileges, with whether each counts below. */
+    /** Returns the privileges, each with its propagate flag. */
     SortedMap<String, Boolean> privileges(String who, String path) {
         if (who.equals("root@pam")) {
             return everything();
@@ -199,7 +199,7 @@ final class SlowAccess {
     }
 
     private SortedMap<String, Boolean> roles(String who, String path) {
-        // The level nearest to the path that says anything about the one who asks is the only one that counts.
+        // Only the nearest level with an entry for the subject counts.
         for (String level = path; ; level = above(level)) {
             var found = atLevel(who, level, level.equals(path));
             if (!found.isEmpty()) {

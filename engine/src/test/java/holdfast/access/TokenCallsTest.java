@@ -17,7 +17,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The shell text itself, run by the real sh and awk. */
+/** Runs the probe script with the real sh and awk. */
 final class TokenCallsTest {
 
     @TempDir
@@ -45,7 +45,7 @@ final class TokenCallsTest {
     }
 
     @Test
-    void kindsOfCallsWithTheLongestTimeBetweenTwo() throws IOException, InterruptedException {
+    void callsAreGroupedWithLongestInterval() throws IOException, InterruptedException {
         Path logs = Files.createDirectories(root.resolve("var/log/pveproxy"));
         try (OutputStream packed = new GZIPOutputStream(Files.newOutputStream(logs.resolve("access.log.2.gz")))) {
             packed.write(
@@ -84,7 +84,7 @@ final class TokenCallsTest {
     }
 
     @Test
-    void whatSeveralMembersSawIsOneClientsWork() {
+    void callsSeenBySeveralMembersAreMerged() {
         Instant noon = Instant.parse("2026-11-16T12:00:00Z");
         TokenCalls.Kind early = new TokenCalls.Kind(
                 "ci@pve!a", "192.0.2.9", "GET /", 5, noon, noon.plusSeconds(60), Duration.ofSeconds(20));

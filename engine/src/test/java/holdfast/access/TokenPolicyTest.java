@@ -21,7 +21,7 @@ final class TokenPolicyTest {
     }
 
     @Test
-    void maxLifetimeRequiresAnExpiryWithinIt() {
+    void maxLifetimeRequiresExpiryWithinLimit() {
         TokenPolicy policy = new TokenPolicy(false, 86_400, false, false);
         assertThat(policy.againstExpiry(0, 0, NOW)).containsExactly("max-lifetime=86400");
         assertThat(policy.againstExpiry(0, NOW + 86_401, NOW)).isNotEmpty();
@@ -33,7 +33,7 @@ final class TokenPolicyTest {
     }
 
     @Test
-    void disallowedExtensionOnlyAffectsAnExistingExpiry() {
+    void disallowedExtensionAffectsOnlyExistingExpiry() {
         TokenPolicy policy = new TokenPolicy(false, 0, false, true);
         assertThat(policy.againstExpiry(NOW, NOW + 1, NOW)).containsExactly("disallow-expiry-extension");
         assertThat(policy.againstExpiry(NOW, 0, NOW)).isNotEmpty();

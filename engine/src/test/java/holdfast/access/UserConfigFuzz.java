@@ -7,7 +7,7 @@ import holdfast.testkit.Fuzzing;
 import holdfast.text.Clean;
 import java.util.Optional;
 
-/** Any {@code user.cfg} is read or refused, holds together, and keeps the old keys of a second factor to itself. */
+/** Any {@code user.cfg} is parsed or rejected, the result is consistent, and legacy TFA keys are never disclosed. */
 public final class UserConfigFuzz {
 
     private static final String KEY = "JBSWY3DPEHPK3PXP";
@@ -27,20 +27,20 @@ public final class UserConfigFuzz {
     }
 
     private static void check(UserConfig config) {
-        require(config.user(UserConfig.ROOT).isPresent(), "root@pam is always there");
-        require(config.user("old@pve").orElseThrow().oldKeys(), "old keys are told of");
-        require(!config.toString().contains(KEY), "old keys stay where they are");
+        require(config.user(UserConfig.ROOT).isPresent(), "root@pam always exists");
+        require(config.user("old@pve").orElseThrow().oldKeys(), "legacy keys are detected");
+        require(!config.toString().contains(KEY), "legacy keys are not disclosed");
         for (UserConfig.Token token : config.tokens().values()) {
-            require(config.user(token.user()).isPresent(), "each token has its user");
+            require(config.user(token.user()).isPresent(), "each token's user exists");
         }
         for (UserConfig.Grant grant : config.grants()) {
-            require(config.role(grant.role()).isPresent(), "each entry has its role");
+            require(config.role(grant.role()).isPresent(), "each entry's role exists");
         }
         for (UserConfig.Dropped dropped : config.dropped()) {
-            require(dropped.why().equals(Clean.line(dropped.why())), "what is told of a line can be shown");
+            require(dropped.why().equals(Clean.line(dropped.why())), "the reason for a dropped line is printable");
         }
         Permissions permissions = new Permissions(config);
-        require(permissions.isAdministrator(Principal.user(UserConfig.ROOT)), "root@pam may do everything");
+        require(permissions.isAdministrator(Principal.user(UserConfig.ROOT)), "root@pam is an administrator");
         config.users().keySet().stream().limit(5).forEach(user -> permissions.at(Principal.user(user), "/vms/100"));
         config.tokens().keySet().stream().limit(5).forEach(token -> permissions.at(Principal.token(token), "/vms/100"));
     }

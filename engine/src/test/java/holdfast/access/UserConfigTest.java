@@ -24,9 +24,9 @@ final class UserConfigTest {
         return config.dropped().stream().map(Dropped::why).toList();
     }
 
-    /** As find_acl_tree_node() of the genuine AccessControl.pm keeps it. */
+    /** Matches find_acl_tree_node() in AccessControl.pm. */
     @Test
-    void anEntryOnAPathWithAZeroCountsFurtherUp() {
+    void entryOnPathWithZeroComponentAppliesToParent() {
         UserConfig config = UserConfig.parse(
                 "user:a@pve:1:0::::::\nacl:1:/pool/0:a@pve:PVEPoolAdmin:\nacl:1:/0:a@pve:PVEAuditor:\nacl:1:/vms/100:a@pve:PVEVMUser:",
                 Privileges.PVE_8);
@@ -38,7 +38,7 @@ final class UserConfigTest {
     }
 
     @Test
-    void theGenuineFileIsReadAsTheGenuineListSays() throws IOException {
+    void recordedFileMatchesPveumListings() throws IOException {
         UserConfig config = UserConfig.parse(PermissionsTest.recorded("pve8/user-cfg.txt"), Privileges.PVE_8);
         JsonNode users =
                 JsonMapper.builder().build().readTree(PermissionsTest.recorded("pve8/pveum-user-list-full.txt"));
@@ -79,7 +79,7 @@ final class UserConfigTest {
     }
 
     @Test
-    void aFreshNodeHasRootAndTheBuiltInRoles() {
+    void freshNodeHasRootAndBuiltInRoles() {
         UserConfig config = UserConfig.empty(Privileges.PVE_9);
         assertThat(config.users().keySet()).containsExactly("root@pam");
         assertThat(config.user("root@pam").orElseThrow().isActive(1)).isTrue();
@@ -87,7 +87,7 @@ final class UserConfigTest {
     }
 
     @Test
-    void whatProxmoxDropsIsDroppedAndTold() {
+    void linesThatProxmoxDropsAreDroppedAndReported() {
         UserConfig config = parse(
                 "# a comment",
                 "user:nobody:1:0::::::",
@@ -124,20 +124,20 @@ final class UserConfigTest {
     }
 
     @Test
-    void entriesOfUsersAndGroupsThatDoNotExistStay() {
+    void entriesOfNonexistentUsersAndGroupsAreRetained() {
         UserConfig config = parse("acl:1:/vms:ghost@pve,@gone:PVEAuditor:");
         assertThat(config.grants()).hasSize(2).noneMatch(grant -> config.exists(grant.subject()));
     }
 
     @Test
-    void aNestedPoolHasItsParents() {
+    void nestedPoolCreatesParents() {
         UserConfig config = parse("pool:a/b/c::100:nfs1:");
         assertThat(config.pools().keySet()).containsExactly("a", "a/b", "a/b/c");
         assertThat(config.poolOf(100).orElseThrow().path()).isEqualTo("/pool/a/b/c");
     }
 
     @Test
-    void textIsDecodedAndPathsHaveOneSpelling() {
+    void textIsDecodedAndPathsAreNormalized() {
         UserConfig config = parse(
                 "user:a@pve:1:0:J%C3%B6rg:::50%25 %3A here::",
                 "acl:1://vms//100/:a@pve:PVEAuditor:", "acl::/:a@pve:PVEAuditor:");
@@ -148,20 +148,20 @@ final class UserConfigTest {
     }
 
     @Test
-    void theLastOfTwoEntriesCounts() {
+    void lastOfDuplicateEntriesWins() {
         UserConfig config = parse("user:a@pve:1:0::::::", "acl:1:/:a@pve:PVEAuditor:", "acl:0:/:a@pve:PVEAuditor:");
         assertThat(config.grants()).singleElement().matches(grant -> !grant.propagate() && grant.line() == 3);
     }
 
     @Test
-    void aLineForABuiltInRoleAddsToIt() {
+    void lineForBuiltInRoleExtendsIt() {
         UserConfig config = parse("role:PVEAuditor:Sys.Modify:");
         assertThat(config.role("PVEAuditor").orElseThrow().privileges()).contains("Sys.Modify", "VM.Audit");
         assertThat(config.role("PVEAuditor").orElseThrow().builtIn()).isTrue();
     }
 
     @Test
-    void whateverTheFileHoldsItIsReadOrDropped() {
+    void arbitraryInputNeverThrows() {
         Property.tries(1000).forAll(Gen.text().list(0, 255), lines -> {
             assertThatCode(() -> UserConfig.parse(String.join("\n", lines), Privileges.PVE_8))
                     .doesNotThrowAnyException();
@@ -171,7 +171,7 @@ final class UserConfigTest {
     }
 
     @Test
-    void aFewLinesThatMeanMillionsOfEntriesAreRefused() {
+    void linesExpandingToMillionsOfEntriesAreRejected() {
         StringBuilder text = new StringBuilder();
         StringBuilder roles = new StringBuilder();
         StringBuilder subjects = new StringBuilder();
@@ -186,7 +186,7 @@ final class UserConfigTest {
     }
 
     @Test
-    void aTruncatedFileIsNoException() {
+    void truncatedFileNeverThrows() {
         Property.tries(200).forAll(Gen.longs(), seed -> {
             String text = new SlowAccess(seed).userConfig();
             for (int end = 0; end < text.length(); end += 7) {
@@ -196,7 +196,7 @@ final class UserConfigTest {
     }
 
     @Test
-    void realmsHaveTheirTypeAndModeAndRequiredFactor() throws IOException {
+    void realmsHaveTypeModeAndRequiredFactor() throws IOException {
         var realms = Realm.parse(PermissionsTest.recorded("pve8/domains-cfg.txt"));
         assertThat(new TreeSet<>(realms.keySet())).containsExactly("ldap1", "pam", "pve");
         assertThat(realms.get("pve"))
@@ -210,7 +210,7 @@ final class UserConfigTest {
     }
 
     @Test
-    void aTokensCommentTellsItsOwnerAndAge() {
+    void tokenCommentProvidesOwnerAndAge() {
         TokenNote note = TokenNote.of(
                 "Backups, owner=ops@example.com purpose=\"nightly backups\" created=2026-01-02 rotated=never");
         assertThat(note.owner()).hasValue("ops@example.com");

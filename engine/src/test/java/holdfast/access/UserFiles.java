@@ -2,7 +2,7 @@ package holdfast.access;
 
 import holdfast.testkit.Gen;
 
-/** Generated files {@code user.cfg}, with what is odd in every place. */
+/** Generates {@code user.cfg} files with unusual values in every field. */
 final class UserFiles {
 
     private UserFiles() {}

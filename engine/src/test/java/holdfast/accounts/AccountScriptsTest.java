@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scripts themselves, on output recorded from sudo, cvtsudoers and dpkg. */
+/** Runs the probe scripts on output recorded from sudo, cvtsudoers and dpkg. */
 final class AccountScriptsTest {
 
     private static final List<String> USERS =
@@ -103,13 +103,13 @@ final class AccountScriptsTest {
     }
 
     @Test
-    void editedFileOfAPackageCounts() {
+    void modifiedPackageFileGrantsRootAccess() {
         node.file("/etc/sudoers.d/ceph-smartctl", CEPH + "# edited\n");
         assertThat(read("{}").privileged()).contains("ceph");
     }
 
     @Test
-    void thirdPartyPackageCounts() {
+    void thirdPartyPackageRuleGrantsRootAccess() {
         packagedBy("1.0 Vendor <packages@example.com>");
         assertThat(read("{}").privileged()).contains("ceph");
     }
@@ -122,7 +122,7 @@ final class AccountScriptsTest {
     }
 
     @Test
-    void pamModulesThatMayRefuseAreListed() {
+    void pamModulesThatMayRejectLoginAreListed() {
         node.file("/etc/pam.d/sshd", """
                         @include common-auth
                         account    required     pam_nologin.so
@@ -149,7 +149,7 @@ final class AccountScriptsTest {
     }
 
     @Test
-    void keptEnvironmentOrAControlledLogDirectoryGivesRoot() {
+    void preservedEnvironmentOrControlledLogDirectoryGrantsRoot() {
         passwd("mon:x:1000:1::/:/bin/sh\n");
         String policy = "host: { accepted_sudo_commands: [/opt/check] }";
         node.program("sudo", "cat @ROOT@/listings");

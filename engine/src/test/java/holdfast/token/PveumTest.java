@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What reaches the shell is what was meant: the real sh is asked for the words that pveum would get. */
+/** Verifies quoting: the real sh reports the arguments that pveum would receive. */
 final class PveumTest {
 
     private static List<String> words(String command) throws IOException, InterruptedException {
@@ -40,7 +40,7 @@ final class PveumTest {
     }
 
     @Test
-    void aUserWhoseNameCameInUtf8IsNamedAsProxmoxHasHim() throws Exception {
+    void utf8UserNameIsEncodedAsProxmoxStoresIt() throws Exception {
         byte[] file = "user:j\u00f8rn@pve:1:0::::::\ntoken:j\u00f8rn@pve!api:0:1::\n".getBytes(StandardCharsets.UTF_8);
         UserConfig config = UserConfig.parse(new String(file, StandardCharsets.ISO_8859_1), Privileges.PVE_8);
         Principal own = config.own(Principal.token("j\u00f8rn@pve!api"));
@@ -61,7 +61,7 @@ final class PveumTest {
     }
 
     @Test
-    void aTokenIsMadeWithFullOptionNames() throws Exception {
+    void commandsUseFullOptionNames() throws Exception {
         assertThat(words(Pveum.add(Principal.token("ci@pve!deploy"), 1800000000L, true, note("ops", "nightly deploy"))))
                 .containsExactly(
                         "user",
@@ -97,7 +97,7 @@ final class PveumTest {
     }
 
     @Test
-    void noNameAndNoCommentIsEverMoreThanAWord() {
+    void namesAndCommentsRemainSingleArguments() {
         Property.tries(150).forAll(userNames(), userNames(), (name, comment) -> {
             Principal token = Principal.token(name + "@pve!t1");
             if (Principal.parse(token.id()).filter(token::equals).isEmpty()) {

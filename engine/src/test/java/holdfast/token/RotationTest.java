@@ -30,7 +30,7 @@ final class RotationTest {
     }
 
     @Test
-    void theSuccessorTakesTheNextNumberThatIsFree() {
+    void successorTakesNextFreeNumber() {
         UserConfig config =
                 config("user:ci@pve:1:0::::::", "token:ci@pve!deploy:0:1::", "token:ci@pve!deploy-r2:0:1::");
         assertThat(Rotation.successor(config, token(config, "ci@pve!deploy")).id())
@@ -40,7 +40,7 @@ final class RotationTest {
     }
 
     @Test
-    void aBegunRotationIsFoundByTheSuccessorsComment() {
+    void rotationInProgressIsFoundBySuccessorComment() {
         UserConfig config = config(
                 "user:ci@pve:1:0::::::",
                 "token:ci@pve!deploy:0:1:owner=ops purpose=deploy created=2026-01-01:",
@@ -55,7 +55,7 @@ final class RotationTest {
     }
 
     @Test
-    void aCommentInFreeWordsBecomesThePurpose() {
+    void freeTextCommentBecomesPurpose() {
         UserConfig config = config("user:ci@pve:1:0::::::", "token:ci@pve!x1:0:1:for the nightly build:");
         assertThat(Rotation.note(token(config, "ci@pve!x1"), Optional.of("ops"), Optional.empty(), MONDAY)
                         .comment())
@@ -66,7 +66,7 @@ final class RotationTest {
     private static final String ASKS = "GET /api*/json/cluster/resources";
     private static final String PROVES = "GET /api*/json/version";
 
-    /** Calls of one kind: so many, the first and the last so many minutes before noon. */
+    /** Returns calls of one kind: their count, and the first and last call in minutes before noon. */
     private static TokenCalls.Kind calls(
             String token, String address, String request, int times, long first, long last, long longest) {
         return new TokenCalls.Kind(
@@ -90,14 +90,14 @@ final class RotationTest {
     }
 
     @Test
-    void theOldOneStaysUntilTheNewOneIsUsed() {
+    void oldTokenIsKeptUntilNewTokenIsUsed() {
         Rotation.Readiness unused = readiness(calls("old", "192.0.2.9", ASKS, 500, 5000, 60, 10));
         assertThat(unused.ready()).isFalse();
         assertThat(unused.because()).contains("ci@pve!new was not used yet");
     }
 
     @Test
-    void theOldOneGoesAfterSeveralOfItsUsualIntervalsWithoutACall() {
+    void oldTokenIsRevocableAfterSeveralIdleIntervals() {
         TokenCalls.Kind moved = calls("new", "192.0.2.9", ASKS, 5, 25, 1, 5);
         assertThat(readiness(calls("old", "192.0.2.9", ASKS, 500, 5000, 16, 5), moved)
                         .ready())
@@ -107,9 +107,9 @@ final class RotationTest {
         assertThat(early.because()).contains("at intervals of up to 300 s", "can go from 2026-11-16T12:01:00Z on");
     }
 
-    /** One asks every minute and has moved; one comes every hour and has not. */
+    /** One client polls every minute and has switched; the other runs hourly and has not. */
     @Test
-    void twoClientsBehindOneAddressAreTwo() {
+    void clientsBehindOneAddressAreTrackedSeparately() {
         Rotation.Readiness readiness = readiness(
                 calls("old", "192.0.2.9", ASKS, 500, 5000, 45, 1),
                 calls("old", "192.0.2.9", "POST /api*/json/nodes/pve*/vzdump", 40, 5000, 40, 60),
@@ -118,9 +118,9 @@ final class RotationTest {
         assertThat(readiness.because()).contains("POST /api*/json/nodes/pve*/vzdump");
     }
 
-    /** Days of waiting would follow if the first use of the new one counted instead of the last use of the old one. */
+    /** Counting from the new token's first use instead of the old token's last use would add days of waiting. */
     @Test
-    void aClientThatMovedLaterThanTheFirstOneHoldsNothingUp() {
+    void clientThatSwitchedLateDoesNotDelayRevocation() {
         assertThat(readiness(
                                 calls("old", "192.0.2.9", ASKS, 500, 5000, 600, 5),
                                 calls("old", "192.0.2.8", ASKS, 500, 5000, 100, 5),
@@ -131,7 +131,7 @@ final class RotationTest {
     }
 
     @Test
-    void everyAddressOfTheOldOneHasToHaveUsedTheNewOne() {
+    void everyAddressOfOldTokenMustUseNewToken() {
         TokenCalls.Kind hourly = calls("old", "192.0.2.7", ASKS, 100, 6000, 600, 60);
         TokenCalls.Kind moved = calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5);
         assertThat(readiness(hourly, moved).because())
@@ -142,20 +142,20 @@ final class RotationTest {
     }
 
     @Test
-    void whatWasDoneOnceIsWaitedForAlsoWhenTheNewOneDidIt() {
+    void singleCallDelaysRevocationEvenIfNewTokenRepeatsIt() {
         TokenCalls.Kind once = calls("old", "192.0.2.9", "POST /api*/json/pools", 1, 60, 60, 0);
         assertThat(readiness(once, calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5))
                         .because())
                 .contains("and only once");
-        // Two clients behind one address may do it once a week each.
+        // Two clients behind one address may each make this call once a week.
         assertThat(readiness(once, calls("new", "192.0.2.9", "POST /api*/json/pools", 1, 30, 30, 0))
                         .ready())
                 .isFalse();
     }
 
-    /** A report of some seconds that comes each Sunday looks like this for the rest of the week. */
+    /** A short report that runs every Sunday looks like this for the rest of the week. */
     @Test
-    void callsInARowAreNoRhythm() {
+    void burstOfCallsDoesNotDefineInterval() {
         TokenCalls.Kind moved = calls("new", "192.0.2.9", ASKS, 500, 5000, 1, 5);
         Rotation.Readiness readiness = readiness(
                 calls("old", "192.0.2.9", "GET /api*/json/nodes", 30, 4 * 24 * 60 + 1, 4 * 24 * 60, 0), moved);
@@ -164,7 +164,7 @@ final class RotationTest {
     }
 
     @Test
-    void aJobThatRunsOnANodeKeepsItsTokenAndMovesLikeAnyOther() {
+    void jobOnNodeIsTreatedLikeAnyOtherClient() {
         TokenCalls.Kind nightly = calls("old", "192.0.2.11", "POST /api*/json/pools", 5, 6000, 600, 1440);
         assertThat(readiness(nightly, calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5))
                         .ready())
@@ -177,7 +177,7 @@ final class RotationTest {
     }
 
     @Test
-    void aLogThatWasNotCountedToItsEndRevokesNothing() {
+    void truncatedLogPreventsRevocation() {
         Rotation.Readiness readiness =
                 readiness(new TokenCalls(List.of(calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5)), true, NOON));
         assertThat(readiness.ready()).isFalse();
@@ -185,7 +185,7 @@ final class RotationTest {
     }
 
     @Test
-    void theCallsThatProvedTheNewOneAreNoUseOfIt() {
+    void verificationCallsDoNotCountAsUse() {
         for (String own : List.of("127.0.0.1", "::1", "192.0.2.11")) {
             assertThat(readiness(calls("new", own, PROVES, 2, 30, 10, 5)).ready())
                     .as(own)
@@ -193,9 +193,9 @@ final class RotationTest {
         }
     }
 
-    /** The calls that proved the old one came from there, too, but before anybody used the new one. */
+    /** The old token's verification calls also came from the node, but before the new token was first used. */
     @Test
-    void aClientOnANodeThatGoesOnWithTheOldOneKeepsIt() {
+    void localClientStillUsingOldTokenPreventsRevocation() {
         TokenCalls.Kind moved = calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5);
         assertThat(readiness(calls("old", "127.0.0.1", PROVES, 1, 60, 60, 0), moved)
                         .ready())
@@ -206,7 +206,7 @@ final class RotationTest {
     }
 
     @Test
-    void aWordThatAnOlderTokenLeftBehindBeginsNoRotation() {
+    void staleReplacesCommentDoesNotStartRotation() {
         UserConfig config = config(
                 "user:ci@pve:1:0::::::",
                 "token:ci@pve!deploy:0:1:created=2026-11-10:",
@@ -215,7 +215,7 @@ final class RotationTest {
     }
 
     @Test
-    void aSuccessorIsGivenWhatItsPredecessorHasThoughTheUserLacksIt() {
+    void successorInheritsGrantsThatUserLacks() {
         Permissions permissions = new Permissions(
                 config("user:ci@pve:1:0::::::", "token:ci@pve!deploy:0:1::", "acl:1:/vms:ci@pve!deploy:PVEVMAdmin:"));
         Principal next = Principal.token("ci@pve!deploy-r2");
@@ -227,7 +227,7 @@ final class RotationTest {
     }
 
     @Test
-    void aTokenWhoseUserLacksTheRoleIsNotMade() {
+    void invalidTokenRequestsAreRejected() {
         Permissions permissions = new Permissions(config("user:ci@pve:1:0::::::", "acl:1:/:ci@pve:PVEAuditor:"));
         Principal token = Principal.token("ci@pve!t1");
         TokenRequest auditor = new TokenRequest(
@@ -247,7 +247,7 @@ final class RotationTest {
     }
 
     @Test
-    void aForbiddenCallIsOneWhosePrivilegeTheTokenLacks() {
+    void forbiddenCallRequiresPrivilegeThatTokenLacks() {
         Permissions permissions = new Permissions(config(
                 "user:ci@pve:1:0::::::",
                 "token:ci@pve!none:0:1::",
@@ -268,7 +268,7 @@ final class RotationTest {
     }
 
     @Test
-    void forwardedCallIsAttributedToTheClient() {
+    void forwardedCallIsAttributedToClient() {
         TokenCalls.Kind forwarded = calls("old", "192.0.2.11", ASKS, 5, 30, 1, 5);
         TokenCalls.Kind moved = calls("new", "203.0.113.10", ASKS, 5, 25, 1, 5);
         assertThat(readiness(forwarded, calls("old", "203.0.113.10", ASKS, 5, 30, 1, 5), moved)

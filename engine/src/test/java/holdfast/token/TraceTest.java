@@ -19,7 +19,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The shell text itself, run by the real sh and awk. */
+/** Runs the probe scripts with the real sh and awk. */
 final class TraceTest {
 
     @TempDir
@@ -53,7 +53,7 @@ final class TraceTest {
     }
 
     @Test
-    void aNameOutsideOfAsciiIsFoundAsEachDaemonWritesIt() throws Exception {
+    void nonAsciiNameIsFoundInBothEncodings() throws Exception {
         Path log = root.resolve("var/log/pveproxy/access.log");
         Files.createDirectories(log.getParent());
         String call = "::ffff:192.0.2.9 - j\u00f8rn@pve!api [22/11/2026:10:00:0%d +0100] \"GET /%s HTTP/1.1\" 200 58\n";
@@ -67,7 +67,7 @@ final class TraceTest {
     }
 
     @Test
-    void callsAndTasksOfOneTokenInOrder() throws Exception {
+    void callsAndTasksOfTokenAreListedInOrder() throws Exception {
         write("var/log/pveproxy/access.log", """
                 ::ffff:192.0.2.9 - ci@pve!deploy [22/11/2026:10:00:00 +0100] "POST /api2/json/nodes/pve1/qemu/100/status/start HTTP/1.1" 200 58
                 ::ffff:192.0.2.9 - ci@pve!deploy2 [22/11/2026:10:00:01 +0100] "GET /x HTTP/1.1" 200 58
@@ -104,7 +104,7 @@ final class TraceTest {
     }
 
     @Test
-    void aBackslashInANameIsOne() throws Exception {
+    void backslashInNameIsMatchedLiterally() throws Exception {
         write("var/log/pveproxy/access.log", """
                 ::ffff:192.0.2.9 - LAB\\tom@ad [22/11/2026:10:00:00 +0000] "GET /a HTTP/1.1" 200 58
                 """);
@@ -112,7 +112,7 @@ final class TraceTest {
     }
 
     @Test
-    void refusedCallsSinceAMomentAreCountedByAddress() throws Exception {
+    void rejectedCallsSinceGivenTimeAreCountedByAddress() throws Exception {
         write("var/log/pveproxy/access.log", """
                 ::ffff:192.0.2.9 - - [22/11/2026:09:59:59 +0000] "GET /a HTTP/1.1" 401 -
                 ::ffff:192.0.2.9 - - [22/11/2026:10:00:00 +0000] "GET /a HTTP/1.1" 401 -
@@ -125,7 +125,7 @@ final class TraceTest {
     }
 
     @Test
-    void onlyTheJournalsLinesOfTokensLeaveTheNode() throws Exception {
+    void onlyTokenJournalLinesLeaveNode() throws Exception {
         write("bin/journalctl", """
                 #!/bin/sh
                 cat <<'JOURNAL'
@@ -146,7 +146,7 @@ final class TraceTest {
     }
 
     @Test
-    void whatIsBehindAQuestionMarkStaysOnTheNode() throws Exception {
+    void queryStringStaysOnNode() throws Exception {
         write("var/log/pveproxy/access.log", """
                 ::ffff:192.0.2.9 - what@pve!tt [22/11/2026:10:00:00 +0000] "GET /api2/json/nodes/pve1/vncwebsocket?port=5900&vncticket=PVEVNC%3A6742 HTTP/1.1" 101 -
                 """);
@@ -156,7 +156,7 @@ final class TraceTest {
     }
 
     @Test
-    void theJournalsLinesOfTokensAreCounted() {
+    void tokenJournalLinesAreCounted() {
         Reading<AuthenticationLog> log = AuthenticationLog.parse("""
                 authentication failure: invalid token value!
                 authentication failure: token 'old' access expired

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The checks about users, realms and second factors, and what all of them say of members that are silent or disagree. */
+/** Tests shared by the checks of users, realms and second factors. */
 final class AccountsTest {
 
     static final List<Check<?>> CHECKS = List.of(
@@ -27,7 +27,7 @@ final class AccountsTest {
 
     @ParameterizedTest
     @FieldSource("CHECKS")
-    void aWellKeptClusterPasses(Check<?> check) {
+    void compliantClusterPasses(Check<?> check) {
         bench(
                         check,
                         wellKept()

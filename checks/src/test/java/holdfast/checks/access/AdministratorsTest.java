@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class AdministratorsTest {
 
     @Test
-    void administratorsThatThePolicyDoesNotNameAreTold() {
+    void unapprovedAdministratorsAreReported() {
         amongPeople(
                         new Administrators(),
                         "group:ops:alice@pve::\nacl:1:/:@ops,carol@corp:Administrator:\nacl:0:/:bob@pve,bob@pve!ci:Administrator:\n")
@@ -27,14 +27,14 @@ final class AdministratorsTest {
     }
 
     @Test
-    void aListedGroupStandsForItsMembers() {
+    void approvedGroupCoversItsMembers() {
         amongPeople(new Administrators(), "group:ops:alice@pve::\nacl:1:/:@ops:Administrator:\n")
                 .under("access: { administrators: ['@ops'] }")
                 .passes("2 administrators on /");
     }
 
     @Test
-    void aGroupWhoseMembersAreAllListedIsFine() {
+    void groupPassesOnlyIfAllMembersAreApproved() {
         amongPeople(new Administrators(), "group:ops:alice@pve::\nacl:1:/:@ops:Administrator:\n")
                 .under("access: { administrators: [alice@pve] }")
                 .passes();
@@ -44,7 +44,7 @@ final class AdministratorsTest {
     }
 
     @Test
-    void aTokenIsListedItselfOrNotAtAll() {
+    void tokenMustBeApprovedSeparatelyFromItsUser() {
         amongPeople(new Administrators(), "acl:1:/:bob@pve,bob@pve!ci:Administrator:\ntoken:bob@pve!all:0:0::\n")
                 .under("access: { administrators: [bob@pve] }")
                 .fails("the policy does not name: bob@pve!all, bob@pve!ci")
@@ -53,23 +53,23 @@ final class AdministratorsTest {
     }
 
     @Test
-    void whatATokenHasBeenGivenCountsThoughItsUserLacksIt() {
+    void tokenGrantCountsEvenIfUserLacksPrivilege() {
         amongPeople(new Administrators(), "acl:1:/:bob@pve!ci:Administrator:\n")
                 .fails("bob@pve!ci (without effect while bob@pve may not)");
     }
 
     @ParameterizedTest
     @CsvSource({"Permissions.Modify", "Sys.Modify", "Realm.Allocate"})
-    void oneSuchPrivilegeIsEnough(String privilege) {
+    void singleAdministrativePrivilegeIsEnough(String privilege) {
         amongPeople(new Administrators(), "role:Odd:VM.Audit,%s:\nacl:1:/:alice@pve:Odd:\n".formatted(privilege))
                 .fails("alice@pve")
                 .showing("alice@pve: Odd on / by acl line 6");
     }
 
-    /** Roles, realms and nodes are asked for below the root, where such an entry does not reach. */
+    /** Privileges for roles, realms and nodes are checked below /, which a non-propagating entry does not reach. */
     @ParameterizedTest
     @CsvSource({"Permissions.Modify, true", "Sys.Modify, false", "Realm.Allocate, false"})
-    void onTheRootAloneOnlyChangesOfTheAclLeadToMore(String privilege, boolean more) {
+    void nonPropagatingRootEntryCountsOnlyWithPermissionsModify(String privilege, boolean more) {
         CheckBench bench = amongPeople(
                 new Administrators(), "role:Odd:VM.Audit,%s:\nacl:0:/:alice@pve:Odd:\n".formatted(privilege));
         if (more) {
@@ -80,7 +80,7 @@ final class AdministratorsTest {
     }
 
     @Test
-    void nobodyIsToldToTakeARightAwayBeforeSomethingIsInItsPlace() {
+    void adviceGrantsReplacementBeforeRemovingPermissions() {
         amongPeople(new Administrators(), "acl:1:/:alice@pve:Administrator:\n")
                 .advising(
                         "pveum acl modify 'PATH' --users 'alice@pve' --roles 'ROLE' && pveum user permissions 'alice@pve' --path 'PATH' --output-format json | grep -qF '\"PRIVILEGE\"' && pveum acl delete '/' --users 'alice@pve' --roles 'Administrator'");
@@ -92,7 +92,7 @@ final class AdministratorsTest {
     }
 
     @Test
-    void anAdministratorThatMayNotLogInIsToldAsSuch() {
+    void disabledAndExpiredAdministratorsAreLabeled() {
         bench(
                         new Administrators(),
                         with("user:old@pve:0:0::::::\nuser:gone@pve:1:1577836800::::::\nacl:1:/:old@pve,gone@pve:Administrator:\n")
@@ -101,13 +101,13 @@ final class AdministratorsTest {
     }
 
     @Test
-    void aGroupOfNobodyThatWaitsIsTold() {
+    void emptyAdministratorGroupIsReported() {
         amongPeople(new Administrators(), "group:ops:::\nacl:1:/:@ops:Administrator:\n")
                 .fails("@ops (it has no members)");
     }
 
     @Test
-    void aGroupInTheNameOfAnEscapeSequenceDoesNotMoveTheCursor() {
+    void escapeSequenceInNameIsEscaped() {
         bench(
                         new Administrators(),
                         with("user:x\u001b[31m@pve:1:0::::::\nacl:1:/:x\u001b[31m@pve:Administrator:\n")
@@ -116,7 +116,7 @@ final class AdministratorsTest {
     }
 
     @Test
-    void fingerprintDependsOnEntriesAndMembersButNotOnTheirOrder() {
+    void fingerprintDependsOnEntriesAndMembersButNotOrder() {
         String group = "group:ops:alice@pve::\n";
         String ops = "acl:1:/:@ops:Administrator:\n";
         String bob = "acl:1:/:bob@pve:Administrator:\n";

@@ -17,7 +17,7 @@ final class ApprovedListTest {
             """;
 
     @Test
-    void whatIsAsItWasApprovedPasses() {
+    void stateMatchingAccessListPasses() {
         amongPeople(new ApprovedList(), "user:dan@pve:1:0::::::\nacl:1:/vms:alice@pve:PVEVMUser:\n")
                 .under(LIST)
                 .passes("5 users, 1 token and 1 ACL entry match the access list")
@@ -27,7 +27,7 @@ final class ApprovedListTest {
     }
 
     @Test
-    void whatCameWentOrChangedIsTold() {
+    void addedRemovedAndChangedItemsAreReported() {
         amongPeople(
                         new ApprovedList(),
                         "user:eve@pve:1:0::::::\ntoken:bob@pve!new:0:1::\nacl:0:/vms:alice@pve:PVEVMUser:\nacl:1:/vms/100:bob@pve:PVEVMUser:\n")
@@ -43,7 +43,7 @@ final class ApprovedListTest {
     }
 
     @Test
-    void anAdministratorThatNobodyApprovedIsWorse() {
+    void unapprovedAdministratorRaisesSeverity() {
         amongPeople(new ApprovedList(), "acl:1:/:bob@pve:Administrator:\n")
                 .under(LIST)
                 .failsAs(Severity.HIGH, "+ acl Administrator on / for bob@pve");

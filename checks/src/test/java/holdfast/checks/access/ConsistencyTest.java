@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class ConsistencyTest {
 
     @Test
-    void membersThatDisagreeAreTold() {
+    void membersWithDifferentFilesAreReported() {
         FakeSource one = wellKept().member(1, 3).source();
         FakeSource two = wellKept().member(2, 3).source();
         FakeSource three =
@@ -28,7 +28,7 @@ final class ConsistencyTest {
     }
 
     @Test
-    void oneQuorateMembersWordIsEnough() {
+    void oneQuorateMemberIsSufficient() {
         FakeSource one = wellKept().member(1, 2).source();
         FakeSource silent = wellKept().member(2, 2).source().silent("access.files", "it did not answer");
         bench(new IdleUsers(), one, silent)

@@ -22,7 +22,7 @@ final class DestructiveReachTest {
     }
 
     @Test
-    void aWellKeptClusterPasses() {
+    void compliantClusterPasses() {
         bench(new DestructiveReach(), wellKept().source())
                 .under(SomeAccess.POLICY)
                 .passes("only the named administrators can")
@@ -31,17 +31,17 @@ final class DestructiveReachTest {
     }
 
     @Test
-    void withoutGuestsThereIsNothingToDelete() {
+    void clusterWithoutGuestsIsSkipped() {
         bench(new DestructiveReach(), fresh().source()).skips("the cluster has no guests");
     }
 
     @Test
-    void whichGuestsExistHasToBeKnown() {
+    void unreadableGuestListIsUnknown() {
         bench(new DestructiveReach(), wellKept().unread("guests").source()).cannotTell("which guests exist");
     }
 
     @Test
-    void guestsAndTheirBackupsInOneHandAreCritical() {
+    void deletingGuestsAndBackupsIsCritical() {
         among("acl:1:/:alice@pve:PVEVMAdmin,PVEDatastoreUser:\n")
                 .failsAs(
                         Severity.CRITICAL,
@@ -53,27 +53,27 @@ final class DestructiveReachTest {
     }
 
     @Test
-    void withoutTheBackupsItIsHigh() {
+    void deletingOnlyGuestsIsHigh() {
         among("acl:1:/:alice@pve:PVEVMAdmin:\n").failsAs(Severity.HIGH, "alice@pve can delete all guests");
-        // A role for Terraform, as its providers' pages have it: no VM.Backup.
+        // The role that the Terraform providers document; it has no VM.Backup.
         among(
                         "role:Terraform:Datastore.AllocateSpace,VM.Allocate,VM.Audit,VM.Clone,VM.PowerMgmt:\nacl:1:/:alice@pve:Terraform:\n")
                 .failsAs(Severity.HIGH, "alice@pve can delete all guests");
-        // Datastore.Allocate thins backups out, and leaves the newest.
+        // Datastore.Allocate can prune backups, but the newest one remains.
         among("role:Prune:Datastore.Allocate:\nacl:1:/vms:alice@pve:PVEVMAdmin:\nacl:1:/storage:alice@pve:Prune:\n")
                 .failsAs(Severity.HIGH, "alice@pve can delete all guests");
     }
 
     @Test
-    void whoStopsAllGuestsDestroysNone() {
+    void stoppingAllGuestsIsMedium() {
         among("acl:1:/vms:alice@pve:PVEVMUser:\nacl:1:/storage:alice@pve:PVEDatastoreUser:\n")
                 .failsAs(Severity.MEDIUM, "alice@pve can stop all guests");
-        // "Bulk shutdown" asks for it on / alone.
+        // "Bulk shutdown" checks the privilege on / only.
         among("acl:0:/:alice@pve:PVEVMUser:\n").failsAs(Severity.MEDIUM, "alice@pve can stop all guests");
     }
 
     @Test
-    void aBackupServerDecidesItselfWhatIsDeletedThere() {
+    void backupServerControlsDeletionOfItsBackups() {
         bench(
                         new DestructiveReach(),
                         with(SomeAccess.PEOPLE + "acl:1:/:alice@pve:PVEVMAdmin,PVEDatastoreUser:\n")
@@ -84,7 +84,7 @@ final class DestructiveReachTest {
     }
 
     @Test
-    void whereBackupsLieIsToldToBeUnknownAndHidesNothing() {
+    void unreadableBackupStoragesDoNotHideFailure() {
         bench(
                         new DestructiveReach(),
                         with(SomeAccess.PEOPLE + "acl:1:/:alice@pve:PVEVMAdmin:\n")
@@ -104,37 +104,37 @@ final class DestructiveReachTest {
                 "pool:t1::100,101,102::\nacl:1:/pool/t1:alice@pve:PVEVMUser:\n",
                 // A tenant's own backup storage.
                 "pool:t1::100:local:\nacl:1:/pool/t1:alice@pve:PVEAdmin:\n",
-                // What makes backups, and what looks.
+                // A backup account and an auditor.
                 "role:Backup:VM.Audit,VM.Backup,Datastore.AllocateSpace,Datastore.Audit:\nacl:1:/:bob@pve,bob@pve!ci:Backup:\n",
                 "acl:1:/:alice@pve:PVEAuditor:\n",
-                // Some guests by themselves, and an entry that counts for /vms alone.
+                // Individual guests, and a non-propagating entry on /vms.
                 "acl:1:/vms/100:alice@pve:PVEVMAdmin:\nacl:1:/vms/101:alice@pve:PVEVMAdmin:\n",
                 "acl:0:/vms:alice@pve:PVEVMAdmin:\n",
-                // A token has no more than its user.
+                // A token is limited to the permissions of its user.
                 "acl:1:/:bob@pve!ci:PVEVMAdmin:\n",
                 "pool:t1::100::\nacl:1:/pool/t1:bob@pve:PVEVMAdmin:\nacl:1:/:bob@pve!ci:PVEVMAdmin,PVEDatastoreUser:\n",
                 "user:dan@pve:0:0::::::\nuser:eve@pve:1:1500000000::::::\nacl:1:/:dan@pve,eve@pve:PVEVMAdmin:\n",
             })
-    void whatIsOnesOwnPasses(String lines) {
+    void narrowlyScopedPermissionsPass(String lines) {
         among(lines).passes();
     }
 
     @Test
-    void allGuestsByOneEntryAfterTheOtherAreAllGuests() {
+    void separateEntriesCoveringAllGuestsFail() {
         among(
                         "pool:a::100::\npool:b::101,102::\nacl:1:/pool/a:alice@pve:PVEVMAdmin:\nacl:1:/pool/b:alice@pve:PVEVMAdmin:\n")
                 .failsAs(Severity.HIGH, "alice@pve can delete all guests");
     }
 
     @Test
-    void anExceptionMakesNobodyHarmless() {
+    void excludingOneGuestStillFails() {
         among("acl:1:/vms:alice@pve:PVEVMAdmin:\nacl:1:/vms/100:alice@pve:NoAccess:\n")
                 .fails("alice@pve can delete guests across the cluster")
                 .showing("VM.Allocate on 2 of 3 guests");
     }
 
     @Test
-    void namedAdministratorsMayAndTheirSeparatedTokensAreAskedForThemselves() {
+    void approvalOfAdministratorExcludesPrivilegeSeparatedTokens() {
         String bob = "token:bob@pve!all:0:0::\nacl:1:/:bob@pve:PVEVMAdmin:\n";
         among(bob).fails("bob@pve, bob@pve!all can delete all guests");
         among(bob).under("access: { administrators: [bob@pve] }").passes();
@@ -144,7 +144,7 @@ final class DestructiveReachTest {
     }
 
     @Test
-    void aTokenOfRootHasWhatItIsGiven() {
+    void rootTokenHasOnlyItsGrantedPermissions() {
         String root = "token:root@pam!ci:0:1::\ntoken:root@pam!old:%d:1::\n".formatted(in(-1));
         among(root + "acl:1:/vms:root@pam!ci,root@pam!old:PVEVMAdmin:\n")
                 .fails("too far: root@pam!ci can delete all guests");
@@ -152,13 +152,13 @@ final class DestructiveReachTest {
     }
 
     @Test
-    void thoseWhoHaveItFromOneGroupStandTogether() {
+    void membersOfOneGroupAreReportedTogether() {
         among("group:ops:alice@pve,carol@corp::\nacl:1:/vms:@ops:PVEVMAdmin:\n")
                 .fails("too far: alice@pve, carol@corp can delete all guests")
                 .showing("PVEVMAdmin on /vms by acl line 6 for @ops");
     }
 
-    // ------------------------------------------------------------------ the access list
+    // ------------------------------------------------------------------ access list
 
     private static final String CI = "acl:1:/vms:bob@pve,bob@pve!ci:PVEVMAdmin:\npool:ci::102::\n";
 
@@ -175,7 +175,7 @@ final class DestructiveReachTest {
     }
 
     @Test
-    void aTokenStaysInItsScope() {
+    void tokenMustStayWithinScope() {
         among(CI)
                 .under(list("[/pool/ci]", "[]"))
                 .failsAs(Severity.HIGH, "bob@pve!ci can delete guests outside its scope (/pool/ci)")
@@ -185,7 +185,7 @@ final class DestructiveReachTest {
     }
 
     @Test
-    void aScopeOfGuestsCoversNoBackups() {
+    void guestScopeDoesNotCoverBackups() {
         String backups = CI + "acl:1:/storage:bob@pve,bob@pve!ci:PVEDatastoreUser:\n";
         among(backups)
                 .under(list("[/vms]", "[]"))
@@ -195,7 +195,7 @@ final class DestructiveReachTest {
     }
 
     @Test
-    void theAccessListSaysWhatItGetsInstead() {
+    void fixTakesReplacementPermissionsFromAccessList() {
         among(CI)
                 .under(list("[/pool/ci]", "[ { path: /pool/ci, subject: 'bob@pve!ci', role: PVEVMAdmin } ]"))
                 .mendedBy(steps -> assertThat(steps.changes())
@@ -206,7 +206,7 @@ final class DestructiveReachTest {
     }
 
     @Test
-    void aListThatGivesTheSameAgainMendsNothing() {
+    void fixIsRefusedIfAccessListDoesNotNarrowPermissions() {
         among(CI)
                 .under(list("[/pool/ci]", "[ { path: /vms, subject: 'bob@pve!ci', role: PVEVMAdmin } ]"))
                 .refusesToMend("bob@pve!ci can delete guests outside its scope (/pool/ci) all the same");
@@ -214,7 +214,7 @@ final class DestructiveReachTest {
     }
 
     @Test
-    void anAdministratorIsNarrowedByAnotherCheck() {
+    void fixIsRefusedForAdministrator() {
         among("token:root@pam!ci:0:1::\nacl:1:/:root@pam!ci:Administrator:\n")
                 .under(list("[/pool/ci]", "[]"))
                 .failsAs(Severity.CRITICAL, "root@pam!ci can delete all guests and their backups")

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class DroppedLinesTest {
 
     @Test
-    void whatProxmoxIgnoresIsToldOnce() {
+    void ignoredLinesAreReportedByOnlyOneCheck() {
         String broken =
                 "# a comment\nacl:1:/vms:alice@pve:NoSuchRole:\nrole:Old:VM.Monitor:\nacl:1:/vms:bob@pve!none:PVEVMUser:\n";
         amongPeople(new DroppedLines(), broken)
@@ -21,7 +21,7 @@ final class DroppedLinesTest {
     }
 
     @Test
-    void fingerprintDependsOnTheIgnoredEntryButNotOnItsLine() {
+    void fingerprintDependsOnIgnoredEntryButNotLineNumber() {
         String entry = "acl:1:/:alice@pve:Typo:\n";
         SomeAccess.amongPeople(new DroppedLines(), entry)
                 .fails("Typo")

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class ExpiredTokensTest {
 
     @Test
-    void anExpiredTokenOfRootIsToldElsewhere() {
+    void expiredRootTokenIsReportedOnlyAsExpired() {
         bench(new RootTokens(), with("token:root@pam!mon:1700000000:0::\n").source())
                 .passes("root@pam has no unexpired API tokens");
         bench(new ExpiredTokens(), with("token:root@pam!mon:1700000000:0::\n").source())
@@ -18,7 +18,7 @@ final class ExpiredTokensTest {
     }
 
     @Test
-    void aTokenThatWasBornExpiredIsTold() {
+    void tokenCreatedWithPastExpiryIsReported() {
         ofCi(new ExpiredTokens(), "token:ci@pve!run:31536000:1::\n")
                 .failsAs(Severity.LOW, "expired API tokens: ci@pve!run (it was never of use)")
                 .showing("token ci@pve!run expired on 1971-01-01: somebody took --expire for a length of time")

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class ExpiredUsersTest {
 
     @Test
-    void aDisabledUserIsNotIdleButKeepsNothing() {
+    void disabledUserWithPermissionsIsReportedButNotAsIdle() {
         String left =
                 "user:eve@pve:0:0::::::\nuser:fay@pve:1:1577836800::::::\ntoken:eve@pve!ci:0:1::\ngroup:ops:eve@pve,fay@pve::\nacl:1:/vms:eve@pve:PVEVMUser:\n";
         bench(new IdleUsers(), with(left).source()).passes();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class ExpiringTokensTest {
 
     @Test
-    void aTokenIsToldBeforeItExpires() {
+    void tokenIsReportedBeforeItExpires() {
         ofCi(new ExpiringTokens(), "token:ci@pve!run:%d:1::\n".formatted(in(13)))
                 .failsAs(Severity.LOW, "API tokens that expire soon: ci@pve!run on 2026-12-05")
                 .advising("pveum user token remove 'ci@pve' 'run'");
@@ -18,7 +18,7 @@ final class ExpiringTokensTest {
     }
 
     @Test
-    void anExpiredTokenIsNotAboutToExpire() {
+    void expiredTokenIsNotReportedAsExpiring() {
         ofCi(new ExpiringTokens(), "token:ci@pve!run:%d:1::\n".formatted(in(-1)))
                 .passes();
         ofCi(new TokenExpiry(), "token:ci@pve!run:%d:1::\n".formatted(in(-1))).passes();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class GuestGrantsTest {
 
     @Test
-    void theSameRoleOnOneGuestAfterTheOtherIsAPool() {
+    void sameRoleOnSeveralGuestsSuggestsPool() {
         amongPeople(
                         new GuestGrants(),
                         "acl:1:/vms/100:alice@pve:PVEVMUser:\nacl:1:/vms/101:alice@pve:PVEVMUser:\nacl:1:/vms/102:alice@pve:PVEVMUser:\n")
@@ -21,7 +21,7 @@ final class GuestGrantsTest {
     }
 
     @Test
-    void guestsThatAreInAPoolStayWithinReachOfWhoeverHasThemByIt() {
+    void advicePreservesExistingPoolAccess() {
         String entries =
                 "acl:1:/vms/100:alice@pve:PVEVMUser:\nacl:1:/vms/101:alice@pve:PVEVMUser:\nacl:1:/vms/102:alice@pve:PVEVMUser:\n";
         amongPeople(new GuestGrants(), "pool:web::100,101,102::\n" + entries)
@@ -35,9 +35,9 @@ final class GuestGrantsTest {
                 .notAdvising("pveum");
     }
 
-    /** An entry of one's own on the pool takes the place of the group's there, and on the guests it narrows what comes from above. */
+    /** A user's own entry on the pool replaces the group's entry; on the guests it narrows inherited permissions. */
     @Test
-    void nobodyIsToldToPutGuestsIntoAPoolWhereThatChangesARight() {
+    void poolIsNotAdvisedIfEffectivePermissionsWouldChange() {
         String entries =
                 "acl:1:/vms/100:alice@pve:PVEVMUser:\nacl:1:/vms/101:alice@pve:PVEVMUser:\nacl:1:/vms/102:alice@pve:PVEVMUser:\n";
         String group = "group:wardens:alice@pve::\n";
@@ -51,7 +51,7 @@ final class GuestGrantsTest {
     }
 
     @Test
-    void twoGuestsOrThreeDenialsAreNone() {
+    void twoGuestsOrNoAccessEntriesPass() {
         amongPeople(
                         new GuestGrants(),
                         "acl:1:/vms/100:alice@pve:PVEVMUser:\nacl:1:/vms/101:alice@pve:PVEVMUser:\nacl:1:/vms/102:alice@pve:PVEVMAdmin:\n")

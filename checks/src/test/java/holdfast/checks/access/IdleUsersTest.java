@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class IdleUsersTest {
 
     @Test
-    void anEnabledUserWithoutARightIsTold() {
+    void enabledUserWithoutPermissionsIsReported() {
         bench(new IdleUsers(), alice("group:ops:alice@pve::\n").source())
                 .failsAs(Severity.LOW, "enabled users without permissions: alice@pve")
                 .showing("user.cfg line 1: user alice@pve (@ops) has no privileges on any path")
@@ -22,7 +22,7 @@ final class IdleUsersTest {
     }
 
     @Test
-    void theUserOfATokenThatIsGivenSomethingIsNotIdle() {
+    void userWhoseTokenHasPermissionsIsNotIdle() {
         String cfg = "token:alice@pve!run:0:1::\nacl:0:/vms/100:alice@pve!run:PVEVMUser:\n";
         bench(new IdleUsers(), alice(cfg).source()).passes();
         bench(new IdleUsers(), alice(cfg.replace("PVEVMUser", "NoAccess")).source())
@@ -30,7 +30,7 @@ final class IdleUsersTest {
     }
 
     @Test
-    void theWordOfAMemberWithoutQuorumMayBeOld() {
+    void dataFromMemberWithoutQuorumMayBeStale() {
         bench(new IdleUsers(), wellKept().member(1, 2, false).source())
                 .cannotTell("it may be out of date: pve1 has no quorum");
         bench(new IdleUsers(), alice("").member(1, 2, false).source()).fails("alice@pve");

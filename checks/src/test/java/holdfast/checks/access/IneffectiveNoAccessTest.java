@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class IneffectiveNoAccessTest {
 
     @Test
-    void aDeeperGrantDefeatsNoAccess() {
+    void deeperGrantOverridesNoAccess() {
         amongPeople(new IneffectiveNoAccess(), "acl:1:/vms:alice@pve:NoAccess:\nacl:1:/vms/100:alice@pve:PVEVMUser:\n")
                 .failsAs(Severity.MEDIUM, "defeats: NoAccess on /vms for alice@pve (alice@pve on /vms/100)")
                 .showing("alice@pve still has access to /vms/100: PVEVMUser on /vms/100 by acl line 6")
@@ -16,7 +16,7 @@ final class IneffectiveNoAccessTest {
     }
 
     @Test
-    void anEntryForTheUserDefeatsOneForItsGroup() {
+    void userEntryOverridesGroupNoAccess() {
         amongPeople(
                         new IneffectiveNoAccess(),
                         "group:ops:alice@pve,bob@pve::\nacl:1:/vms:@ops:NoAccess:\nacl:1:/vms:alice@pve:PVEVMUser:\n")
@@ -25,7 +25,7 @@ final class IneffectiveNoAccessTest {
     }
 
     @Test
-    void aNoAccessThatKeepsSomethingAwayIsNotAdvisedToGo() {
+    void adviceKeepsNoAccessThatStillBlocksPermissions() {
         String below = "acl:1:/vms:alice@pve:NoAccess:\nacl:1:/vms/100:alice@pve:PVEVMUser:\n";
         amongPeople(new IneffectiveNoAccess(), below)
                 .advising("pveum acl delete '/vms' --users 'alice@pve' --roles 'NoAccess'");
@@ -35,7 +35,7 @@ final class IneffectiveNoAccessTest {
     }
 
     @Test
-    void aPoolDoesNotDefeatNoAccess() {
+    void poolGrantDoesNotOverrideNoAccess() {
         amongPeople(
                         new IneffectiveNoAccess(),
                         "pool:p1::100::\nacl:1:/vms/100:alice@pve:NoAccess:\nacl:1:/pool/p1:alice@pve:PVEVMUser:\n")
@@ -43,7 +43,7 @@ final class IneffectiveNoAccessTest {
     }
 
     @Test
-    void oneThatDoesNotCountBelowLeavesNothingBelow() {
+    void nonPropagatingNoAccessIgnoresDeeperGrants() {
         amongPeople(new IneffectiveNoAccess(), "acl:0:/vms:alice@pve:NoAccess:\nacl:1:/vms/100:alice@pve:PVEVMUser:\n")
                 .passes();
     }

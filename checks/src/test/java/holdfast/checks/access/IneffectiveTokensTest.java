@@ -17,7 +17,7 @@ final class IneffectiveTokensTest {
     }
 
     @Test
-    void whatATokenIsGivenItsUserHasToHave() {
+    void tokenGrantRequiresSamePrivilegesForUser() {
         bench(new IneffectiveTokens(), wellKept().source())
                 .passes("no API token has an ACL entry that its user's permissions cancel out");
         with("acl:0:/vms/100:alice@pve!run:PVEVMUser:\n")
@@ -31,13 +31,13 @@ final class IneffectiveTokensTest {
     }
 
     @Test
-    void oneOfSeveralEntriesMayBeEmpty() {
+    void onlyIneffectiveEntryIsReported() {
         with("acl:1:/vms/100:alice@pve,alice@pve!run:PVEVMUser:\nacl:1:/storage/local:alice@pve!run:PVEDatastoreAdmin:\n")
                 .fails("users lack: alice@pve!run on /storage/local");
     }
 
     @Test
-    void aRightFurtherDownOrInAPoolIsOne() {
+    void userPermissionOnSubpathOrPoolMemberCounts() {
         with("acl:1:/:alice@pve!run:PVEAuditor:\nacl:1:/vms/100:alice@pve:PVEVMUser:\n")
                 .passes();
         with("pool:web::100::\nacl:1:/pool/web:alice@pve!run:PVEVMUser:\nacl:1:/vms/100:alice@pve:PVEVMUser:\n")
@@ -45,7 +45,7 @@ final class IneffectiveTokensTest {
     }
 
     @Test
-    void withoutPrivilegeSeparationItsUserNeedsTheRightAsWell() {
+    void tokenWithoutPrivilegeSeparationAlsoDependsOnUser() {
         String free = TOKEN.replace(":0:1:", ":0:0:") + "acl:1:/vms:alice@pve!run:PVEVMUser:\n";
         bench(new IneffectiveTokens(), alice(free).source()).fails("alice@pve!run on /vms");
         bench(
@@ -55,7 +55,7 @@ final class IneffectiveTokensTest {
     }
 
     @Test
-    void whatTheUserHasBelowIsLeftAsItIs() {
+    void advicePreservesInheritedUserPermissions() {
         with("role:Restart:Sys.PowerMgmt:\nacl:1:/:alice@pve:PVEAuditor:\nacl:0:/:alice@pve!run:Restart:\n")
                 .advising("pveum acl modify '/' --users 'alice@pve' --roles 'PVEAuditor'")
                 .notAdvising("--roles 'PVEAuditor' --propagate 0")
@@ -63,7 +63,7 @@ final class IneffectiveTokensTest {
     }
 
     @Test
-    void nobodyIsAdvisedToGiveEverythingOrToTakeSomethingAway() {
+    void adviceNeitherGrantsAdministratorNorRemovesPermissions() {
         with("acl:1:/:alice@pve!run:Administrator:\n").notAdvising("--users 'alice@pve' --roles 'Administrator'");
         with("acl:1:/:alice@pve:PVEAuditor:\nacl:1:/nodes:alice@pve!run:PVESysAdmin:\n")
                 .passes();

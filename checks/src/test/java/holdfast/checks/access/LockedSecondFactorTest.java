@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class LockedSecondFactorTest {
 
     @Test
-    void withoutThePasswordsNobodyKnowsWhoCanLogIn() {
+    void unreadablePasswordsOrFactorsAreUnknown() {
         bench(new SecondFactor(), alice(ADMINISTRATOR).unread("passwords").source())
                 .under("access: { without_second_factor: [root@pam] }")
                 .cannotTell("cannot determine whether alice@pve can log in with a password");
@@ -24,7 +24,7 @@ final class LockedSecondFactorTest {
     }
 
     @Test
-    void aLockedSecondFactorIsTold() {
+    void lockedSecondFactorIsReported() {
         bench(
                         new LockedSecondFactor(),
                         alice("user:bob@pve:1:0::::::\nuser:eve@pve:1:0::::::\n")

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class OrphanedAclsTest {
 
     @Test
-    void entriesForNobodyAreTold() {
+    void entriesForNonexistentSubjectsAreReported() {
         amongPeople(
                         new OrphanedAcls(),
                         "group:ops:alice@pve,ghost@pve::\nacl:1:/vms:gone@pve,@none:PVEVMUser:\nacl:1:/vms:bob@pve!none:PVEVMUser:\n")
@@ -39,7 +39,7 @@ final class OrphanedAclsTest {
         "/sdn/zones/green/vnet1, there is no SDN zone green",
         "/mapping/pci/gpu, there is no mapping pci gpu"
     })
-    void entriesOnWhatIsGoneAreTold(String path, String why) {
+    void entriesOnNonexistentObjectsAreReported(String path, String why) {
         amongPeople(new OrphanedAcls(), "pool:prod::::\nacl:1:%s:alice@pve:PVEVMUser:\n".formatted(path))
                 .fails("PVEVMUser on %s for alice@pve".formatted(path))
                 .showing(why)
@@ -63,13 +63,13 @@ final class OrphanedAclsTest {
         "/mapping/pci",
         "/mapping/usb/key"
     })
-    void entriesOnWhatIsThereAreNot(String path) {
+    void entriesOnExistingObjectsPass(String path) {
         amongPeople(new OrphanedAcls(), "group:ops:::\npool:prod::::\nacl:1:%s:alice@pve:PVEVMUser:\n".formatted(path))
                 .passes("1 ACL entry, none orphaned");
     }
 
     @Test
-    void withoutTheListOfGuestsAnEntryOnOneIsNotAPass() {
+    void entryOnUnreadableGuestOrStorageListIsUnknown() {
         String entry = "user:alice@pve:1:0::::::\nacl:1:/vms/999:alice@pve:PVEVMUser:\n";
         bench(new OrphanedAcls(), with(entry).unread("guests").source())
                 .cannotTell("the list of guests could not be read: guests: cat: Input/output error");

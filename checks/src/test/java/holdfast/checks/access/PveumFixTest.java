@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the checks would do, run by a shell with a pveum that only says what it was asked for. */
+/** Runs the commands of the fixes in a shell, with a stub pveum that only records its arguments. */
 final class PveumFixTest {
 
     private static final String PVEUM = """
@@ -46,7 +46,7 @@ final class PveumFixTest {
         return runs;
     }
 
-    /** What it calls, and nothing else that it prints. */
+    /** Returns the pveum calls of a command, which must succeed without output. */
     private String calls(String command, String userCfg) {
         try {
             Path cfg = Files.writeString(directory.resolve("user.cfg"), userCfg);
@@ -84,7 +84,7 @@ final class PveumFixTest {
             """;
 
     @Test
-    void anExpiredTokenGoesWithItsEntries() {
+    void expiredTokenIsRemovedWithItsEntries() {
         Change.Run run =
                 runs(bench(new ExpiredTokens(), with(EXPIRED).source())).get(0);
         assertThat(run.purpose()).isEqualTo("remove the expired token ci@pve!run");
@@ -96,7 +96,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void oneThatIsGoneOrWasGivenAnotherDateIsLeftAlone() {
+    void removedOrRenewedTokenIsLeftUnchanged() {
         Change.Run run =
                 runs(bench(new ExpiredTokens(), with(EXPIRED).source())).get(0);
         assertThat(calls(run.command(), "user:ci@pve:1:0::::::\n")).isEmpty();
@@ -105,7 +105,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void anUndoMakesItAgainAndTellsNobodyItsSecret() {
+    void undoRecreatesTokenWithoutPrintingSecret() {
         Change.Run run =
                 runs(bench(new ExpiredTokens(), with(EXPIRED).source())).get(0);
         assertThat(calls(run.undo(), "user:ci@pve:1:0::::::\n")).isEqualTo("""
@@ -118,7 +118,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void oneThatIsInUseIsNotRemoved() {
+    void tokenInUseIsNotRemoved() {
         bench(new ExpiredTokens(), with(EXPIRED).source())
                 .under("access: { lists: [ { tokens: [ { id: 'ci@pve!run', in_use: true } ] } ] }")
                 .refusesToMend("the access list marks ci@pve!run as in_use");
@@ -128,7 +128,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void oneThatIsInUseIsRemovedWhereTheRunWasToldTo() {
+    void tokenInUseIsRemovedWithRevokeOption() {
         String list = "access: { lists: [ { tokens: [ { id: 'ci@pve!run', in_use: true } ] } ] }";
         bench(new ExpiredTokens(), with(EXPIRED).source())
                 .under(list)
@@ -147,7 +147,7 @@ final class PveumFixTest {
     // ------------------------------------------------------------------ expiry
 
     @Test
-    void anExpiryIsSetOnTheLastDayThatIsAllowedAndTakenBack() {
+    void expiryIsSetToLastAllowedDayAndCanBeUndone() {
         String cfg = "user:ci@pve:1:0::::::\ntoken: ci@pve!run : 0 :1::\n";
         Change.Run run = runs(bench(new TokenExpiry(), with(cfg).source())).get(0);
         String set = cfg.replace(" 0 ", Long.toString(in(365)));
@@ -161,7 +161,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void noTokenIsMadeToExpireAtOnce() {
+    void fixNeverExpiresTokenImmediately() {
         bench(new TokenExpiry(), with("token:root@pam!run:0:1::\n").source())
                 .under("access: { token_max_days: 0 }")
                 .refusesToMend("every token would end at once");
@@ -191,7 +191,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void aTokenIsSeparatedAfterItHasWhatTheListGivesIt() {
+    void privilegeSeparationIsEnabledAfterListedGrants() {
         CheckBench bench = bench(new TokenPrivilegeSeparation(), with(OPEN).source())
                 .under(
                         "access: { lists: [ { tokens: [ { id: 'ci@pve!run' } ], acl: [ { path: /vms/100, subject: 'ci@pve!run', role: PVEVMUser, propagate: false } ] } ] }");
@@ -213,7 +213,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void withoutAListATokenGetsWhatItsUserHasAndMayExactlyWhatItCould() {
+    void tokenWithoutAccessListKeepsPermissionsOfUser() {
         List<Change.Run> runs =
                 runs(bench(new TokenPrivilegeSeparation(), with(OPEN).source()));
         assertThat(calls(runs, OPEN))
@@ -226,12 +226,12 @@ final class PveumFixTest {
                         steps -> assertThat(steps.notes())
                                 .containsExactly(
                                         "ci@pve!run keeps its current permissions through a copy of the ACL of ci@pve (2 entries); narrow them afterwards"));
-        // Done twice it changes nothing.
+        // Running the command again changes nothing.
         assertThat(calls(runs.get(2).command(), OPEN.replace(":0:0:", ":0:1:"))).isEmpty();
     }
 
     @Test
-    void aTokenIsNotSeparatedWhereItWouldLoseSomething() {
+    void privilegeSeparationIsRefusedIfTokenWouldLosePermissions() {
         bench(
                         new TokenPrivilegeSeparation(),
                         with(OPEN + "acl:1:/pool/prod/web:ci@pve!run:PVEAuditor:\n")
@@ -244,7 +244,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void theTokenOfAnAdministratorIsSeparatedByAListAlone() {
+    void administratorTokenIsSeparatedOnlyWithAccessList() {
         String cfg = "token:root@pam!run:0:0::\n";
         bench(new TokenPrivilegeSeparation(), with(cfg).source())
                 .refusesToMend("a copy of that would be an administrator's entry for a token");
@@ -266,7 +266,7 @@ final class PveumFixTest {
                     { acl: [ { path: /vms, subject: 'ci@pve!run', role: NoAccess } ] } | gives nothing to ci@pve!run
                     { acl: [ { path: /vms, subject: 'ci@pve!run', role: Deploy } ] } | there is no such role
                     """)
-    void aListThatDoesNotSayWhatATokenNeedsSeparatesNothing(String list, String why) {
+    void incompleteAccessListRefusesPrivilegeSeparation(String list, String why) {
         bench(new TokenPrivilegeSeparation(), with(OPEN).source())
                 .under("access: { lists: [ %s ] }".formatted(list))
                 .refusesToMend(why);
@@ -292,7 +292,7 @@ final class PveumFixTest {
             """;
 
     @Test
-    void administratorsGetWhatTheListGivesThemBeforeTheRightToEverythingGoes() {
+    void listedGrantsAreAddedBeforeAdministratorRoleIsRemoved() {
         List<Change.Run> runs =
                 runs(bench(new Administrators(), with(RULED).source()).under(NARROW));
         assertThat(calls(runs, RULED))
@@ -308,7 +308,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void anAdministratorsTokenWithoutSeparationIsNarrowedAndSeparated() {
+    void unseparatedAdministratorTokenIsNarrowedAndSeparated() {
         String cfg = "user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:0::\nacl:1:/:ci@pve:Administrator:\n";
         assertThat(calls(
                         runs(
@@ -322,7 +322,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void nobodyLosesARightOfWhomTheListDoesNotSayWhatHeNeeds() {
+    void fixIsRefusedWithoutReplacementPermissions() {
         bench(new Administrators(), with(RULED).source()).refusesToMend("stands in no access list");
         bench(new Administrators(), with(RULED).source())
                 .under("access: { lists: [ { users: [ { id: mallory@pve } ] } ] }")
@@ -336,8 +336,8 @@ final class PveumFixTest {
     }
 
     @Test
-    void whoStaysAnAdministratorThroughAGroupIsToldApart() {
-        // His own entry on / hides the group's: without it that one would count.
+    void fixIsRefusedIfApprovedGroupMemberWouldLosePrivileges() {
+        // The user's own entry on / hides the group's entry, which would apply without it.
         bench(
                         new Administrators(),
                         with(RULED
@@ -351,13 +351,13 @@ final class PveumFixTest {
     }
 
     @Test
-    void theLastWhoCanLogInStaysAnAdministrator() {
+    void lastUsableAdministratorIsNotRemoved() {
         bench(new Administrators(), with(RULED + "user:root@pam:0:0::::::\n").source())
                 .under(NARROW)
                 .refusesToMend("no administrator would be able to log in after the fix");
     }
 
-    // ------------------------------------------------------------------ the access list
+    // ------------------------------------------------------------------ access list
 
     private static final String CHANGED = """
             user:ci@pve:1:0::::::
@@ -374,7 +374,7 @@ final class PveumFixTest {
             """;
 
     @Test
-    void rolesAndEntriesBecomeThoseOfTheListWhatIsTooMuchLast() {
+    void fixAlignsRolesAndEntriesAndRemovesExtrasLast() {
         CheckBench bench = bench(new ApprovedList(), with(CHANGED).source()).under(APPROVED);
         List<Change.Run> runs = runs(bench);
         assertThat(calls(runs, CHANGED))
@@ -408,14 +408,14 @@ final class PveumFixTest {
                     user:ci@pve:0:0:::::: | user ci@pve is for a person: disabled, never expires instead of
                     acl:1:/vms:gone@pve:PVEVMUser: | pveum takes away no entry of what does not exist
                     """)
-    void whatAPersonHasToDecideIsNotDecided(String line, String why) {
+    void differencesRequiringManualDecisionAreRefused(String line, String why) {
         bench(new ApprovedList(), with(CHANGED + line + "\n").source())
                 .under(APPROVED)
                 .refusesToMend(why);
     }
 
     @Test
-    void aTokenGetsTheSeparationThatTheListSaysButNoOtherExpiry() {
+    void fixSetsPrivilegeSeparationButNotExpiry() {
         String cfg = "user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:0::\n";
         String list =
                 "access: { lists: [ { users: [ { id: ci@pve } ], tokens: [ { id: 'ci@pve!run' } ], acl: [ { path: /vms, subject: 'ci@pve!run', role: PVEVMUser } ] } ] }";
@@ -430,7 +430,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void anEmptyListTakesNothingAway() {
+    void emptyAclListRemovesNothing() {
         bench(
                         new ApprovedList(),
                         with("user:ci@pve:1:0::::::\nacl:1:/vms:ci@pve:PVEVMUser:\n")
@@ -441,7 +441,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void aListDoesNotTakeTheRightsOfWhomThePolicyNames() {
+    void accessListCannotDemoteApprovedAdministrator() {
         bench(
                         new ApprovedList(),
                         with("user:ci@pve:1:0::::::\nacl:1:/:ci@pve:Administrator:\n")
@@ -452,7 +452,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void aRoleThatProxmoxWouldRefuseIsNotTried() {
+    void roleThatProxmoxWouldRejectIsRefused() {
         bench(new ApprovedList(), with("user:ci@pve:1:0::::::\n").source())
                 .under(
                         "access: { lists: [ { users: [ { id: ci@pve } ], roles: [ { name: pveOurs, privileges: [VM.Audit] } ] } ] }")
@@ -467,7 +467,7 @@ final class PveumFixTest {
     // ------------------------------------------------------------------ orphans
 
     @Test
-    void entriesOfNobodyGoWithAUserThatIsMadeAndDeleted() {
+    void orphanedEntriesAreRemovedViaTemporarySubject() {
         String cfg = "acl:1:/vms:gone@pve,@none:PVEVMUser:\nacl:1:/storage:gone@pve:PVEAuditor:\n";
         List<Change.Run> runs = runs(bench(new OrphanedAcls(), with(cfg).source()));
         assertThat(runs).hasSize(2);
@@ -482,7 +482,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void aUserWhoHasComeMeanwhileIsNotDeleted() {
+    void userCreatedSinceScanIsNotDeleted() {
         String cfg = "acl:1:/vms:gone@pve,@none:PVEVMUser:\n";
         for (Change.Run run : runs(bench(new OrphanedAcls(), with(cfg).source()))) {
             assertThat(calls(run.command(), cfg + "user:gone@pve:1:0::::::\ngroup:none:::\n"))
@@ -491,7 +491,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void anEntryOnAGuestThatIsGoneComesBackWithAnUndo() {
+    void undoRestoresEntryOnDeletedGuest() {
         String cfg = "user:ci@pve:1:0::::::\nacl:0:/vms/999:ci@pve:PVEVMUser:\n";
         Change.Run run = runs(bench(new OrphanedAcls(), with(cfg).source())).get(0);
         assertThat(calls(run.command(), cfg))
@@ -503,14 +503,14 @@ final class PveumFixTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/pools/x1", "/access/realms/pve"})
-    void anEntryThatPveumWouldNotAddIsNotPromisedBack(String path) {
+    void entryOnInvalidPathHasNoUndo(String path) {
         String cfg = "user:ci@pve:1:0::::::\nacl:1:%s:ci@pve:PVEVMUser:\n".formatted(path);
         assertThat(runs(bench(new OrphanedAcls(), with(cfg).source())).get(0).undo())
                 .isEmpty();
     }
 
     @Test
-    void entriesForTokensThatDoNotExistGoWithAnyWrite() {
+    void entriesOfNonexistentTokensAreDroppedByRewrite() {
         String cfg = "user:ci@pve:1:0::::::\nacl:1:/vms:ci@pve!none:PVEVMUser:\n";
         assertThat(calls(
                         runs(bench(new OrphanedAcls(), with(cfg).source()))
@@ -523,7 +523,7 @@ final class PveumFixTest {
     // ------------------------------------------------------------------ roles
 
     @Test
-    void aRoleIsWrittenWithThePrivilegesThatItHas() {
+    void roleIsRewrittenWithSupportedPrivileges() {
         String cfg = "role:Console:VM.Console,VM.Audit,VM.Monitor:\nrole:Old:VM.Monitor:\n";
         List<Change.Run> runs = runs(bench(new UnknownPrivileges(), with(cfg).source()));
         assertThat(calls(runs.get(0).command(), cfg))
@@ -533,7 +533,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void notWhileAnotherMemberMayKnowThePrivilege() {
+    void roleFixIsRefusedWithMixedVersions() {
         String cfg = "role:Old:VM.Monitor:\n";
         bench(
                         new UnknownPrivileges(),
@@ -542,11 +542,11 @@ final class PveumFixTest {
                 .refusesToMend("the members have different releases");
     }
 
-    // ------------------------------------------------------------------ what is refused, and what is said
+    // ------------------------------------------------------------------ refusals and notes
 
-    /** A reason against a fix is one against doing it by hand. */
+    /** A reason to refuse a fix also applies to doing it manually. */
     @Test
-    void nobodyIsAdvisedToDoWhatIsRefused() {
+    void refusedFixIsNotOfferedAsAdvice() {
         bench(new TokenPrivilegeSeparation(), with("token:root@pam!run:0:0::\n").source())
                 .refusesToMend("would be an administrator's entry for a token")
                 .advising("say in the access list what it needs")
@@ -563,7 +563,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void whatIsTypedIsWhatTheFixDoesAndStopsAtTheFirstFailure() {
+    void adviceMatchesFixAndStopsAtFirstFailure() {
         bench(new TokenPrivilegeSeparation(), with(OPEN).source())
                 .advising(
                         "pveum acl modify '/pool/prod' --tokens 'ci@pve!run' --roles 'PVEVMUser' && pveum acl modify '/storage' --tokens 'ci@pve!run' --roles 'PVEDatastoreUser' --propagate 0 && { pveum user token modify 'ci@pve' 'run' --privsep 1 && pveum user token permissions 'ci@pve' 'run' --path '/pool/prod' --output-format json | grep -qF '\"VM.Audit\"' || { pveum user token modify 'ci@pve' 'run' --privsep 0; false; }; }");
@@ -574,7 +574,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void whoLosesWhatIsSaidByName() {
+    void planListsLostPrivilegesPerUser() {
         bench(new Administrators(), with(RULED).source())
                 .under(NARROW)
                 .mendedBy(steps -> assertThat(steps.notes())
@@ -596,9 +596,9 @@ final class PveumFixTest {
                                         "eve@pve, fay@pve lose Datastore.AllocateSpace, Datastore.Audit on /storage; Datastore.AllocateSpace, Datastore.Audit on /storage/local; Datastore.AllocateSpace, Datastore.Audit on /storage/local-zfs"));
     }
 
-    /** A name in UTF-8 is two letters for each to Proxmox VE, and pveum has to be told those. */
+    /** Proxmox VE reads each byte of a UTF-8 name as one character, and pveum expects the name in that form. */
     @Test
-    void aUserIsNamedInCommandsAsProxmoxNamesHim() {
+    void commandsEncodeUserNameAsProxmoxDoes() {
         String cfg = "user:%1$s@pve:1:0::::::\ntoken:%1$s@pve!run:0:1::\n";
         bench(new TokenExpiry(), with(cfg.formatted("j\u00f8rn")).source())
                 .fails("j\u00f8rn@pve!run")
@@ -616,7 +616,7 @@ final class PveumFixTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a&b@pve", "-x@pve", "a$(id)@pve", "a'b@pve", "a\u001b[2J@pve", "a\\b@pve", "\u00fc@pve"})
-    void aNameThatNoCommandShouldHoldIsLeftToAPerson(String user) {
+    void nameWithUnsafeCharactersIsRefused(String user) {
         bench(
                         new TokenExpiry(),
                         with("user:%1$s:1:0::::::\ntoken:%1$s!run:0:1::\n".formatted(user))
@@ -629,7 +629,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void aCommentInAnyLanguageIsGivenBackAsItWas() {
+    void undoRestoresNonAsciiComment() {
         String cfg = "user:ci@pve:1:0::::::\ntoken:ci@pve!run:1577836800:0:%C3%BCber%3A alles:\n";
         Change.Run run = runs(bench(new ExpiredTokens(), with(cfg).source())).get(0);
         assertThat(run.undo()).contains("LC_ALL=C.UTF-8 pveum user token add 'ci@pve' 'run' --privsep 0");
@@ -637,7 +637,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void whatElseProxmoxLeavesOutIsSaidBefore() {
+    void planWarnsAboutLinesThatProxmoxWillDrop() {
         bench(new TokenExpiry(), with("token:root@pam!run:0:1::\n# a comment\n").source())
                 .mendedBy(
                         steps -> assertThat(steps.notes())
@@ -646,7 +646,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void nothingIsDoneWhileMembersDisagree() {
+    void fixIsRefusedWhileMembersDiffer() {
         String cfg = "token:root@pam!run:0:1::\n";
         bench(
                         new TokenExpiry(),
@@ -656,7 +656,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void aDirectoryIsNotSwitchedToTlsUnseen() {
+    void realmIsNotSwitchedToTlsAutomatically() {
         bench(
                         new RealmEncryption(),
                         with("").realms("ldap: corp\n\tserver1 ldap.example.org\n")
@@ -675,7 +675,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void planSaysWhereTheTokenPolicyRefusesTheUndo() {
+    void planWarnsIfTokenPolicyPreventsUndo() {
         assertThat(notes(bench(new TokenExpiry(), with(FOREVER).source()))).doesNotContain("token-policy");
         assertThat(notes(bench(
                         new TokenExpiry(),
@@ -699,7 +699,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void expiryStaysWithinTheTokenPolicy() {
+    void expiryStaysWithinTokenPolicy() {
         Change.Run run = runs(bench(
                         new TokenExpiry(),
                         with(FOREVER).tokenPolicy("max-lifetime=2592000").source()))
@@ -710,7 +710,7 @@ final class PveumFixTest {
     }
 
     @Test
-    void rollbackKeepsTheEntriesOfATokenThatStaysSeparated() {
+    void rollbackKeepsEntriesOfTokenThatStaysSeparated() {
         Principal token = Principal.token("ci@pve!run");
         Change.Run run = PveumFix.keptWhileSeparated(
                 PveumFix.addEntry(new UserConfig.Grant("/vms/100", token, "PVEVMUser", true, 0), Optional.empty()),

@@ -18,7 +18,7 @@ final class RealmEncryptionTest {
         "mode ldap+starttls, corp (not verified)",
         "verify 1, corp (clear text)"
     })
-    void aDirectoryWithoutVerifiedTlsIsTold(String option, String culprit) {
+    void directoryWithoutVerifiedTlsFails(String option, String culprit) {
         bench(
                         new RealmEncryption(),
                         alice("")
@@ -35,7 +35,7 @@ final class RealmEncryptionTest {
     }
 
     @Test
-    void aDirectoryOverVerifiedTlsPasses() {
+    void directoryWithVerifiedTlsPasses() {
         bench(
                         new RealmEncryption(),
                         alice("")

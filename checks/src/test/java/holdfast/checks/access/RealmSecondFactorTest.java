@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class RealmSecondFactorTest {
 
     @Test
-    void aRealmThatMustDemandASecondFactorIsTold() {
+    void listedRealmMustEnforceSecondFactor() {
         String policy = "access: { enforced_realms: [pve] }";
         bench(new RealmSecondFactor(), alice("").source()).skips("the policy names no realm");
         bench(new RealmSecondFactor(), alice("").source())

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The checks about who may do what: administrators, ACLs, roles, tenants. */
+/** Tests shared by the checks of administrators, ACLs, roles and tenants. */
 final class RightsTest {
 
     static final List<Check<?>> CHECKS = List.of(
@@ -23,7 +23,7 @@ final class RightsTest {
             new UnknownPrivileges(),
             new UnusedRoles());
 
-    /** Something of nearly every kind is wrong here. */
+    /** A user.cfg with nearly every kind of problem. */
     private static final String WRONG = """
             user:adam@pve:1:0::::::
             user:alice@pve:1:0::::::
@@ -59,19 +59,19 @@ final class RightsTest {
 
     @ParameterizedTest
     @FieldSource("CHECKS")
-    void aWellKeptClusterPasses(Check<?> check) {
+    void compliantClusterPasses(Check<?> check) {
         bench(check, wellKept().source()).under(POLICY).passes().neverPassesUnread();
     }
 
     @ParameterizedTest
     @FieldSource("CHECKS")
-    void aFreshNodePasses(Check<?> check) {
+    void freshNodePasses(Check<?> check) {
         bench(check, SomeAccess.fresh().source()).passes();
     }
 
     @ParameterizedTest
     @FieldSource("ABOUT_OTHERS")
-    void aNewTokenThatMayNothingChangesNoFindingAboutSomethingElse(Check<?> check) {
+    void newTokenWithoutPermissionsDoesNotChangeOtherFindings(Check<?> check) {
         bench(check, with(WRONG).source())
                 .fails("")
                 .isTheSameAfter(with(WRONG.replace(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class RootDailyUseTest {
 
     @Test
-    void rootEveryDayIsToldWithItsAddresses() {
+    void dailyRootUseIsReportedWithAddresses() {
         bench(new RootDailyUse(), wellKept().log(log("root@pam")).source())
                 .failsAs(Severity.LOW, "the access log shows root@pam in use on 11 of 11 days, from 192.0.2.77")
                 .showing("2026-11-20: root@pam from 192.0.2.77");
@@ -29,7 +29,7 @@ final class RootDailyUseTest {
     }
 
     @Test
-    void rootEveryDayOnOneMemberIsToldThoughAnotherIsSilent() {
+    void unreachableMemberDoesNotHideDailyRootUse() {
         FakeSource busy = wellKept().member(1, 2).log(log("root@pam")).source();
         FakeSource silent = wellKept().member(2, 2).source().silent("access.log", "the command timed out after 20 s");
         bench(new RootDailyUse(), busy, silent).fails("root@pam was used on 11 of 11 days");

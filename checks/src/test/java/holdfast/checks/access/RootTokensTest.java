@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class RootTokensTest {
 
     @Test
-    void aTokenOfRootWithoutPrivilegeSeparationIsCritical() {
+    void rootTokenWithoutPrivilegeSeparationIsCritical() {
         bench(new RootTokens(), genuine("pve9").source())
                 .failsAs(
                         Severity.CRITICAL,
@@ -20,7 +20,7 @@ final class RootTokensTest {
     }
 
     @Test
-    void aSeparatedTokenOfRootIsLess() {
+    void rootTokenWithPrivilegeSeparationIsMedium() {
         bench(new RootTokens(), with("token:root@pam!mon:0:1::\n").source())
                 .failsAs(Severity.MEDIUM, "root@pam!mon")
                 .refusesToMend("what uses a token of root@pam stops as soon as it is removed");

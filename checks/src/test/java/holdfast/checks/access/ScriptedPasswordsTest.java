@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 
 final class ScriptedPasswordsTest {
 
-    /** The count of a log with these logins, each as user, day, times, whether he came with a browser on another day, and minutes. */
+    /**
+     * Runs the check on a log with these logins. Fields: user, day, count, whether a browser was used on another day,
+     * times.
+     */
     private static CheckBench after(String... logins) {
         StringBuilder lines = new StringBuilder();
         for (String login : logins) {
@@ -28,7 +31,7 @@ final class ScriptedPasswordsTest {
     }
 
     @Test
-    void whoLogsInAgainAndAgainIsAScript() {
+    void frequentPasswordLoginsIndicateScript() {
         after("carol@pve 20 288 0 08:00,08:05")
                 .failsAs(Severity.MEDIUM, "carol@pve from 192.0.2.9")
                 .showing(
@@ -39,7 +42,7 @@ final class ScriptedPasswordsTest {
     }
 
     @Test
-    void soIsWhoComesAtTheSameMinuteOfSeveralDays() {
+    void loginsAtSameTimeOnSeveralDaysIndicateScript() {
         after("carol@pve 18 1 0 03:00", "carol@pve 19 1 0 03:01", "carol@pve 20 1 0 03:00")
                 .fails("carol@pve")
                 .showing("at about 03:01 on 3 days");
@@ -48,13 +51,13 @@ final class ScriptedPasswordsTest {
     }
 
     @Test
-    void aScriptWithAnAdministratorsPasswordIsWorse() {
+    void scriptWithAdministratorPasswordRaisesSeverity() {
         after("carol@pve 20 9 0 08:00", "alice@pve 20 9 0 08:00").failsAs(Severity.HIGH, "alice@pve from 192.0.2.9");
         after("root@pam 20 9 0 08:00").failsAs(Severity.HIGH, "root@pam from 192.0.2.9");
     }
 
     @Test
-    void aPersonIsNone() {
+    void interactiveLoginsPass() {
         after("carol@pve 18 1 0 08:00", "carol@pve 19 2 0 08:02,17:30", "carol@pve 20 4 0 08:04")
                 .passes("nobody logs in by password");
         after("carol@pve 20 9 1 08:00").passes();

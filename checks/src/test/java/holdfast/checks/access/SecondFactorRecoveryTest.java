@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class SecondFactorRecoveryTest {
 
     @Test
-    void theOnlyAdministratorWithAFactorNeedsRecoveryKeys() {
+    void soleAdministratorWithSecondFactorNeedsRecoveryKeys() {
         String totp =
                 "lock\talice@pve\t0\t0\nfactor\talice@pve\ttotp\t1\t0\t1\nfactor\talice@pve\trecovery\t1\t0\t%d\n";
         bench(

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class SecondFactorTest {
 
     @Test
-    void aFreshNodeLacksASecondFactorOfRoot() {
+    void freshNodeFailsBecauseRootHasNoSecondFactor() {
         bench(new SecondFactor(), SomeAccess.fresh().source())
                 .failsAs(Severity.HIGH, "users without two-factor authentication: root@pam")
                 .showing("user root@pam, an administrator: no second factor")
@@ -25,7 +25,7 @@ final class SecondFactorTest {
     }
 
     @Test
-    void anAdministratorWithAPasswordAloneIsTold() {
+    void administratorWithOnlyPasswordIsReported() {
         bench(new SecondFactor(), alice(ADMINISTRATOR).source())
                 .under("access: { without_second_factor: [root@pam] }")
                 .fails("users without two-factor authentication: alice@pve")
@@ -33,7 +33,7 @@ final class SecondFactorTest {
     }
 
     @Test
-    void whoCanMakeHimselfAnAdministratorIsOne() {
+    void userWhoCanEscalateCountsAsAdministrator() {
         bench(
                         new SecondFactor(),
                         alice("acl:1:/access:alice@pve:PVEUserAdmin:\n").source())
@@ -42,7 +42,7 @@ final class SecondFactorTest {
     }
 
     @Test
-    void othersAreAskedOnlyWhereEverybodyIs() {
+    void ordinaryUsersNeedSecondFactorOnlyIfPolicyRequires() {
         bench(new SecondFactor(), alice("acl:1:/vms:alice@pve:PVEVMUser:\n").source())
                 .under("access: { without_second_factor: [root@pam] }")
                 .passes();
@@ -52,7 +52,7 @@ final class SecondFactorTest {
     }
 
     @Test
-    void keysInTheUsersOwnRecordCountWhereTheRealmAsksForThem() {
+    void legacyKeysCountOnlyIfRealmEnforcesTfa() {
         SomeAccess old = with("user:alice@pve:1:0:::::old:\n" + ADMINISTRATOR)
                 .factors("")
                 .passwords("alice\n");
@@ -65,7 +65,7 @@ final class SecondFactorTest {
     }
 
     @Test
-    void whoCannotLogInNeedsNone() {
+    void userWhoCannotLogInNeedsNoSecondFactor() {
         String policy = "access: { without_second_factor: [root@pam], second_factor: everybody }";
         bench(new SecondFactor(), alice("").passwords("").source())
                 .under(policy)
@@ -84,7 +84,7 @@ final class SecondFactorTest {
     }
 
     @Test
-    void whomLinuxDoesNotKnowCannotLogInByPam() {
+    void pamUserWithoutLinuxAccountCannotLogIn() {
         String cfg = "user:kim@pam:1:0::::::\nacl:1:/:kim@pam:Administrator:\n";
         String policy = "access: { without_second_factor: [root@pam] }";
         bench(new SecondFactor(), with(cfg).factors("").source()).under(policy).fails("kim@pam");
@@ -100,7 +100,7 @@ final class SecondFactorTest {
     }
 
     @Test
-    void aProviderOfOpenIdAsksByItself() {
+    void openIdProviderIsResponsibleForSecondFactor() {
         bench(
                         new SecondFactor(),
                         with("user:dan@sso:1:0::::::\nacl:1:/:dan@sso:Administrator:\n")
@@ -111,7 +111,7 @@ final class SecondFactorTest {
     }
 
     @Test
-    void aSwitchedOffOrUsedUpFactorIsNone() {
+    void disabledOrExhaustedFactorDoesNotCount() {
         String off = "lock\talice@pve\t0\t0\nfactor\talice@pve\ttotp\t0\t0\t1\nfactor\talice@pve\trecovery\t1\t0\t0\n";
         bench(new SecondFactor(), alice(ADMINISTRATOR).factors(off).source())
                 .under("access: { without_second_factor: [root@pam] }")

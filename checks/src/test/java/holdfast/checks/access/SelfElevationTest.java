@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class SelfElevationTest {
 
     @Test
-    void aUserManagerOfAllUsersCanBecomeRoot() {
+    void managerOfAllUsersCanBecomeRoot() {
         amongPeople(new SelfElevation(), "acl:1:/access:alice@pve:PVEUserAdmin:\n")
                 .failsAs(Severity.HIGH, "accounts that can escalate their privileges: alice@pve")
                 .showing(
@@ -19,32 +19,32 @@ final class SelfElevationTest {
     }
 
     @Test
-    void theGenuineGroupWithPveAdminCanToo() {
+    void recordedGroupWithPveAdminCanEscalate() {
         bench(new SelfElevation(), genuine("pve9").source())
                 .fails("accounts that can escalate their privileges: alice@pve")
                 .showing("PVEAdmin on / by acl line 15 for @ops");
     }
 
     @Test
-    void whoThePolicyNamesAsAnAdministratorMay() {
+    void approvedAdministratorPasses() {
         amongPeople(new SelfElevation(), "acl:1:/access:alice@pve:PVEUserAdmin:\n")
                 .under("access: { administrators: [alice@pve] }")
                 .passes();
     }
 
     @Test
-    void whoIsOneAlreadyRaisesNothing() {
+    void existingAdministratorIsNotReported() {
         amongPeople(new SelfElevation(), "acl:1:/:alice@pve:Administrator:\n").passes();
     }
 
     @Test
-    void aHelpdeskForAGroupOfPlainUsersIsFine() {
+    void helpdeskForOrdinaryUsersPasses() {
         amongPeople(new SelfElevation(), "group:staff:bob@pve::\nacl:1:/access/groups/staff:alice@pve:PVEUserAdmin:\n")
                 .passes();
     }
 
     @Test
-    void aHelpdeskForAGroupWithAnAdministratorIsNot() {
+    void helpdeskForGroupWithAdministratorFails() {
         amongPeople(
                         new SelfElevation(),
                         "group:staff:bob@pve::\nacl:1:/access/groups/staff:alice@pve:PVEUserAdmin:\nacl:1:/:bob@pve:Administrator:\n")
@@ -53,7 +53,7 @@ final class SelfElevationTest {
     }
 
     @Test
-    void aHelpdeskHasWhatTheMembersHaveWhomItMayGiveTokens() {
+    void helpdeskCanObtainMemberPermissionsThroughTokens() {
         String staff =
                 "user:dan@pve:0:0::::::\ngroup:staff:dan@pve::\nacl:1:/access/groups/staff:alice@pve:PVEUserAdmin:\nacl:1:/storage/local:dan@pve:PVEDatastoreUser:\n";
         amongPeople(new SelfElevation(), staff)
@@ -67,7 +67,7 @@ final class SelfElevationTest {
     }
 
     @Test
-    void aGroupsOwnRightsAreThoseOfWhoeverCanBePutIntoIt() {
+    void groupPermissionsAreReachableByCreatingMember() {
         String team = "group:team:::\nacl:1:/access/groups/team:alice@pve:PVEUserAdmin:\nacl:1:/vms:@team:PVEVMUser:\n";
         amongPeople(new SelfElevation(), team).passes();
         amongPeople(new SelfElevation(), team + "acl:1:/access/realm/pve:alice@pve:PVEUserAdmin:\n")
@@ -76,7 +76,7 @@ final class SelfElevationTest {
     }
 
     @Test
-    void whoMakesUsersMakesTheOneWhomRightsWaitFor() {
+    void orphanedPermissionsAreReachableByCreatingUser() {
         String waiting =
                 "group:team:::\nacl:1:/access/groups/team:alice@pve:PVEUserAdmin:\nacl:1:/access/realm/pve:alice@pve:PVEUserAdmin:\nacl:1:/vms:gone@pve:PVEVMUser:\n";
         amongPeople(new SelfElevation(), waiting)
@@ -87,7 +87,7 @@ final class SelfElevationTest {
     }
 
     @Test
-    void whoManagesAnEmptyGroupOfAdministratorsPutsAUserIntoIt() {
+    void managerOfEmptyAdministratorGroupCanAddUser() {
         String empty = "group:ops:::\nacl:1:/:@ops:Administrator:\nacl:1:/access/groups/ops:alice@pve:PVEUserAdmin:\n";
         amongPeople(new SelfElevation(), empty).passes();
         amongPeople(new SelfElevation(), empty + "acl:1:/access/realm/pve:alice@pve:PVEUserAdmin:\n")
@@ -100,7 +100,7 @@ final class SelfElevationTest {
     }
 
     @Test
-    void permissionsModifyGivesWhatOneLacks() {
+    void permissionsModifyAllowsEscalation() {
         amongPeople(new SelfElevation(), "role:Grant:Permissions.Modify,VM.Audit:\nacl:1:/vms:alice@pve:Grant:\n")
                 .fails("alice@pve")
                 .showing(
@@ -108,7 +108,7 @@ final class SelfElevationTest {
     }
 
     @Test
-    void whatComesThroughAPoolIsToldOnceOfThePool() {
+    void escalationThroughPoolIsReportedOnce() {
         amongPeople(
                         new SelfElevation(),
                         "role:Grant:Permissions.Modify:\npool:p1::100::\nacl:1:/pool/p1:alice@pve:Grant:\nacl:1:/vms/100:alice@pve:PVEVMUser:\n")
@@ -119,13 +119,13 @@ final class SelfElevationTest {
     }
 
     @Test
-    void anAdministratorOfAPoolLacksNothingThere() {
+    void poolAdministratorHasNothingToEscalate() {
         amongPeople(new SelfElevation(), "pool:t1::::\nacl:1:/pool/t1:alice@pve:Administrator:\n")
                 .passes();
     }
 
     @Test
-    void anAdministratorOfAccessHasEverything() {
+    void administratorOfAccessPathCanEscalate() {
         amongPeople(new SelfElevation(), "acl:0:/access:alice@pve:Administrator:\n")
                 .fails("alice@pve")
                 .showing("it may give itself User.Modify there")
@@ -133,7 +133,7 @@ final class SelfElevationTest {
     }
 
     @Test
-    void whoChoosesTheServerOfARealmIsEverybodyInIt() {
+    void realmAdministratorCanImpersonateRealmUsers() {
         String realm = "role:Realms:Realm.Allocate:\nacl:1:/access/realm:alice@pve:Realms:\n";
         amongPeople(new SelfElevation(), realm).passes();
         amongPeople(new SelfElevation(), realm + "acl:1:/:carol@corp:PVEAuditor:\n")
@@ -142,19 +142,19 @@ final class SelfElevationTest {
     }
 
     @Test
-    void aTokenCanRaiseItselfToo() {
+    void tokenCanEscalate() {
         amongPeople(new SelfElevation(), "acl:1:/access:bob@pve,bob@pve!ci:PVEUserAdmin:\n")
                 .fails("bob@pve, bob@pve!ci");
     }
 
     @Test
-    void poolAllocateGivesOnlyWhatOneHas() {
+    void poolAllocateDoesNotAllowEscalation() {
         amongPeople(new SelfElevation(), "pool:t1::::\nacl:1:/pool/t1:alice@pve:PVEPoolAdmin,PVEVMAdmin:\n")
                 .passes();
     }
 
     @Test
-    void fingerprintDependsOnThePathButNotOnTheLine() {
+    void fingerprintDependsOnPathButNotLineNumber() {
         String entry = "role:Grant:Permissions.Modify:\nacl:1:/vms:alice@pve:Grant:\n";
         SomeAccess.amongPeople(new SelfElevation(), entry)
                 .fails("alice@pve")

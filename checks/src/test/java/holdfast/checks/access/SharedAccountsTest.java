@@ -15,7 +15,7 @@ final class SharedAccountsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"admin", "Support", "shared-ops", "test2", "it_team", "guest.1"})
-    void aNameThatIsNoPersonsIsTold(String name) {
+    void genericAccountNameIsReported(String name) {
         bench(
                         new SharedAccounts(),
                         with("user:%s@pam:1:0::::::\n".formatted(name)).source())
@@ -25,7 +25,7 @@ final class SharedAccountsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"testa", "anna.admin", "user3.acme", "adminsson", "backup", "ci", "zabbix", "teamer"})
-    void otherNamesAreNot(String name) {
+    void otherNamesPass(String name) {
         bench(
                         new SharedAccounts(),
                         with("user:%s@pam:1:0::::::\n".formatted(name)).source())
@@ -33,7 +33,7 @@ final class SharedAccountsTest {
     }
 
     @Test
-    void anAccountThatNobodyCanLogInToIsNotShared() {
+    void accountThatCannotLogInIsNotShared() {
         bench(
                         new SharedAccounts(),
                         with("user:test@pve:1:0::::::\nuser:admin@pam:0:0::::::\n")
@@ -42,7 +42,7 @@ final class SharedAccountsTest {
     }
 
     @Test
-    void manyAddressesOnOneDayAreTold() {
+    void manyAddressesOnOneDayAreReported() {
         StringBuilder uses = new StringBuilder();
         for (int i = 1; i <= 5; i++) {
             uses.append(use("carol@pve", "198.51.100." + i, 20));

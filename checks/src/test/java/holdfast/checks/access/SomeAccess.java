@@ -20,15 +20,15 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a member says of users and rights: a well-kept standalone node until a test says otherwise. */
+/** Builds the access probe output of a member. The default is a compliant standalone node. */
 final class SomeAccess {
 
-    /** A day that lies so many days from the tests' "now", in seconds since 1970. */
+    /** Returns the time this many days after the fixed test time, in seconds since 1970. */
     static long in(int days) {
         return FakeSource.NOW.getEpochSecond() + days * 86_400L;
     }
 
-    /** Users, a group of administrators of whom each has TOTP, and a token that does what it is for. */
+    /** Users, a group of administrators who all have TOTP, and a narrowly scoped token. */
     static final String WELL_KEPT = """
             user:alice@pve:1:0:::alice@example.org::x:
             token:alice@pve!backup:%d:1:owner=alice purpose=backups created=2026-11-01:
@@ -47,11 +47,11 @@ final class SomeAccess {
             acl:1:/pool/prod:carol@pve:PVEVMUser,Restart:
             """.formatted(in(90));
 
-    /** The policy that goes with it. */
+    /** The matching policy. */
     static final String POLICY =
             "access: { administrators: ['@admins'], without_second_factor: [root@pam], unused_days: 5 }";
 
-    /** Three users, and a token of one of them. */
+    /** Three users, one of whom has a token. */
     static final String PEOPLE = """
             user:alice@pve:1:0::::::
             user:bob@pve:1:0::::::
@@ -61,12 +61,12 @@ final class SomeAccess {
 
     static final String ADMINISTRATOR = "acl:1:/:alice@pve:Administrator:\n";
 
-    /** A check where there are these people, and more lines of {@code user.cfg}. */
+    /** Runs a check on {@link #PEOPLE} plus additional lines of {@code user.cfg}. */
     static CheckBench amongPeople(Check<?> check, String lines) {
         return bench(check, with(PEOPLE + lines).source());
     }
 
-    /** A check where ci@pve has tokens. */
+    /** Runs a check on the user ci@pve with these tokens. */
     static CheckBench ofCi(Check<?> check, String tokens) {
         return bench(check, with("user:ci@pve:1:0::::::\n" + tokens).secrets("").source());
     }
@@ -113,7 +113,7 @@ final class SomeAccess {
         return new SomeAccess();
     }
 
-    /** A node that nobody has touched since its installation. */
+    /** A freshly installed node. */
     static SomeAccess fresh() {
         return new SomeAccess().users("").factors("").secrets("").passwords("").guests();
     }
@@ -122,7 +122,7 @@ final class SomeAccess {
         return new SomeAccess().users(userCfg);
     }
 
-    /** The user.cfg and domains.cfg of a genuine node: {@code pve8} or {@code pve9}. */
+    /** The user.cfg and domains.cfg recorded on a real node: {@code pve8} or {@code pve9}. */
     static SomeAccess genuine(String release) {
         return new SomeAccess()
                 .version(release.equals("pve8") ? "8.2.2" : "9.0.5")
@@ -149,25 +149,25 @@ final class SomeAccess {
         return this;
     }
 
-    /** user.cfg. */
+    /** Sets user.cfg. */
     SomeAccess users(String text) {
         users = text;
         return this;
     }
 
-    /** user.cfg with more lines at its end. */
+    /** Appends lines to user.cfg. */
     SomeAccess and(String lines) {
         users = users + lines;
         return this;
     }
 
-    /** domains.cfg. */
+    /** Sets domains.cfg. */
     SomeAccess realms(String text) {
         realms = text;
         return this;
     }
 
-    /** The shape of tfa.cfg. */
+    /** Sets the summary of tfa.cfg. */
     SomeAccess factors(String lines) {
         sections.put("factors", section("factors", lines));
         return this;
@@ -198,7 +198,7 @@ final class SomeAccess {
         return this;
     }
 
-    /** Users of the realm pam whom Linux does not know. */
+    /** Sets the users of the pam realm that have no Linux account. */
     SomeAccess strangers(String lines) {
         sections.put("strangers", section("strangers", lines));
         return this;
@@ -209,7 +209,7 @@ final class SomeAccess {
         return this;
     }
 
-    /** Storages with backups, and their types: {@code nas nfs}. */
+    /** Sets the backup storages and their types, such as {@code nas nfs}. */
     SomeAccess backups(String lines) {
         sections.put("backups", section("backups", lines.replace(' ', '\t')));
         return this;
@@ -221,13 +221,13 @@ final class SomeAccess {
         return this;
     }
 
-    /** A part that could not be read there. */
+    /** Makes a section unreadable. */
     SomeAccess unread(String section) {
         sections.put(section, section(section, "cat: Input/output error\n", 1));
         return this;
     }
 
-    /** A member of a quorate cluster of so many, and which one it is. */
+    /** Makes this node the given member of a quorate cluster of the given size. */
     SomeAccess member(int number, int of) {
         return member(number, of, true);
     }
@@ -253,13 +253,13 @@ final class SomeAccess {
         return this;
     }
 
-    /** What the count of the access log prints. */
+    /** Sets the summary of the access log. */
     SomeAccess log(String lines) {
         log = lines;
         return this;
     }
 
-    /** What earlier scans learned. */
+    /** Sets the data retained from earlier scans. */
     SomeAccess remembering(Memory known) {
         memory = known;
         return this;
@@ -270,7 +270,7 @@ final class SomeAccess {
         return this;
     }
 
-    /** Ten days of log, on each of which these used the API from one address. */
+    /** Returns a log that spans ten days, in which these accounts used the API daily from one address. */
     static String log(String... who) {
         StringBuilder lines = new StringBuilder();
         for (int day = 12; day <= 22; day++) {
@@ -282,7 +282,7 @@ final class SomeAccess {
         return lines + "end\n";
     }
 
-    /** A line of the count. */
+    /** Returns one line of the log summary. */
     static String use(String who, String address, int day) {
         return "use\t%s\t%s\t2026-11-%02d\t12\t0\n".formatted(who, address, day);
     }

@@ -29,7 +29,7 @@ final class TenantIsolationTest {
     }
 
     @Test
-    void aTenantOnItsOwnPoolsStoragesAndPathsPasses() {
+    void tenantLimitedToOwnResourcesPasses() {
         bench(new TenantIsolation(), red("").source())
                 .under(TENANTS)
                 .passes("2 users and tokens in 1 tenant: no access outside the tenant")
@@ -38,7 +38,7 @@ final class TenantIsolationTest {
     }
 
     @Test
-    void withoutTenantsThereIsNothingToAsk() {
+    void policyWithoutTenantsIsSkipped() {
         bench(new TenantIsolation(), red("").source()).skips("the policy names no tenants");
     }
 
@@ -50,7 +50,7 @@ final class TenantIsolationTest {
         "acl:0:/storage/local:@red:PVEDatastoreUser:, ann@pve of Red, /storage/local",
         "acl:0:/access/realm/pve:@red:PVEUserAdmin:, ann@pve of Red, /access/realm/pve"
     })
-    void aRightThatReachesOutsideIsTold(String entry, String culprit, String place) {
+    void permissionOutsideTenantIsReported(String entry, String culprit, String place) {
         bench(new TenantIsolation(), red(entry + "\n").source())
                 .under(TENANTS)
                 .failsAs(Severity.HIGH, "tenant members with access outside their tenant: " + culprit)
@@ -59,7 +59,7 @@ final class TenantIsolationTest {
     }
 
     @Test
-    void aTokenReachesAsFarAsItAndItsUserDo() {
+    void tokenIsLimitedByOwnAndUserPermissions() {
         bench(
                         new TenantIsolation(),
                         red("acl:1:/vms/102:ann@pve!ci:PVEVMUser:\n").source())
@@ -73,7 +73,7 @@ final class TenantIsolationTest {
     }
 
     @Test
-    void aGuestThatLeavesThePoolIsOutside() {
+    void guestRemovedFromPoolIsOutsideTenant() {
         bench(
                         new TenantIsolation(),
                         with(RED.replace("pool:red::100:", "pool:red:::") + "acl:1:/vms/100:ann@pve:PVEVMUser:\n")
@@ -83,7 +83,7 @@ final class TenantIsolationTest {
     }
 
     @Test
-    void whatGuestsThereAreMustBeKnown() {
+    void unreadableGuestListIsUnknownButHidesNoFailure() {
         bench(new TenantIsolation(), red("").unread("guests").source())
                 .under(TENANTS)
                 .cannotTell("which guests exist could not be read");
@@ -95,7 +95,7 @@ final class TenantIsolationTest {
     }
 
     @Test
-    void anAdministratorAmongTheTenantsReachesEverything() {
+    void administratorInTenantHasFullAccess() {
         bench(new TenantIsolation(), red("").source())
                 .under("access: { tenants: [ { name: Red, members: [root@pam] } ] }")
                 .fails("root@pam of Red (full access)");

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 final class TokenExpiryTest {
 
     @Test
-    void aTokenThatNeverExpiresIsTold() {
+    void tokenWithoutExpiryIsReported() {
         ofCi(new TokenExpiry(), "token:ci@pve!run:0:1::\n")
                 .failsAs(Severity.MEDIUM, "API tokens with no expiry date, or one more than 365 days away: ci@pve!run")
                 .advising("pveum user token modify 'ci@pve' 'run' --expire \"$(date -d '+365 days' +%s)\"");
     }
 
     @Test
-    void theLastAllowedDayIsAllowed() {
+    void expiryOnLastAllowedDayPasses() {
         ofCi(new TokenExpiry(), "token:ci@pve!run:%d:1::\n".formatted(in(365))).passes();
         ofCi(new TokenExpiry(), "token:ci@pve!run:%d:1::\n".formatted(in(366))).fails("ci@pve!run (2027-11-23)");
         ofCi(new TokenExpiry(), "token:ci@pve!run:%d:1::\n".formatted(in(91)))
@@ -28,12 +28,12 @@ final class TokenExpiryTest {
     }
 
     @Test
-    void anExpiryBeyondAllDatesIsShownAsSuch() {
+    void expiryAfterYear9999IsLabeled() {
         ofCi(new TokenExpiry(), "token:ci@pve!run:99999999999999999:1::\n").fails("a date after the year 9999");
     }
 
     @Test
-    void manyAreCounted() {
+    void longTokenListIsAbbreviated() {
         StringBuilder tokens = new StringBuilder();
         IntStream.range(10, 40).forEach(i -> tokens.append("token:ci@pve!t%d:0:1::\n".formatted(i)));
         ofCi(new TokenExpiry(), tokens.toString())
@@ -44,7 +44,7 @@ final class TokenExpiryTest {
     }
 
     @Test
-    void aNameWithControlCharactersIsShownAndQuoted() {
+    void nameWithControlCharactersIsEscapedAndQuoted() {
         bench(
                         new TokenExpiry(),
                         with("user:e\u001b[2J'$(id)@pve:1:0::::::\ntoken:e\u001b[2J'$(id)@pve!run:0:1::\n")

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class TokenOwnershipTest {
 
     @Test
-    void aTokenWithoutOwnerOrPurposeIsTold() {
+    void tokenWithoutOwnerOrPurposeIsReported() {
         ofCi(new TokenOwnership(), "token:ci@pve!run:0:1:full token:\ntoken:ci@pve!two:0:1:owner=ops:\n")
                 .failsAs(Severity.LOW, "API tokens without a recorded owner or purpose: ci@pve!run, ci@pve!two")
                 .showing("token ci@pve!run has no owner and purpose; its comment is 'full token'")
@@ -17,7 +17,7 @@ final class TokenOwnershipTest {
     }
 
     @Test
-    void theAccessListAndTheCommentAddUp() {
+    void accessListAndCommentAreCombined() {
         ofCi(new TokenOwnership(), "token:ci@pve!run:0:1:owner=ops:\n")
                 .under("access: { lists: [ { tokens: [ { id: 'ci@pve!run', purpose: builds } ] } ] }")
                 .passes();

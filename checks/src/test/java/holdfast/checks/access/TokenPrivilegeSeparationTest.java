@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class TokenPrivilegeSeparationTest {
 
     @Test
-    void aTokenWithoutPrivilegeSeparationGetsTheEntriesOfItsUserProposed() {
+    void adviceCopiesUserEntriesToToken() {
         ofCi(new TokenPrivilegeSeparation(), "token:ci@pve!run:0:0::\nacl:0:/vms/100:ci@pve:PVEVMUser:\n")
                 .failsAs(
                         Severity.HIGH,
@@ -19,7 +19,7 @@ final class TokenPrivilegeSeparationTest {
     }
 
     @Test
-    void ofAnAdministratorItIsCritical() {
+    void administratorTokenIsCritical() {
         ofCi(
                         new TokenPrivilegeSeparation(),
                         "token:ci@pve!run:0:0::\ngroup:ops:ci@pve::\nacl:1:/:@ops:Administrator:\n")

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 final class TokenRotationTest {
 
     @Test
-    void aSecretThatIsTooOldIsTold() {
+    void oldSecretIsReported() {
         ofCi(new TokenRotation(), "token:ci@pve!run:0:1:created=2025-01-01:\n")
                 .failsAs(Severity.MEDIUM, "API tokens with secrets older than 365 days: ci@pve!run")
                 .showing("token ci@pve!run: the secret dates from 2025-01-01 (690 days old)");
     }
 
     @Test
-    void theYoungestDateCounts() {
+    void mostRecentDateCounts() {
         ofCi(new TokenRotation(), "token:ci@pve!run:0:1:created=2025-01-01 rotated=2026-11-01:\n")
                 .passes();
         ofCi(new TokenRotation(), "token:ci@pve!run:0:1:created=2025-01-01:\n")
@@ -26,7 +26,7 @@ final class TokenRotationTest {
     }
 
     @Test
-    void aTokenWithoutADateIsNeverAPass() {
+    void tokenWithoutValidDateFails() {
         ofCi(new TokenRotation(), "token:ci@pve!run:0:1:for the build:\n")
                 .failsAs(Severity.LOW, "API tokens with secrets of unknown age: ci@pve!run")
                 .advising("--comment 'for the build created=YYYY-MM-DD'");
@@ -36,14 +36,14 @@ final class TokenRotationTest {
     }
 
     @Test
-    void anOldSecretOutweighsOneOfUnknownAge() {
+    void oldSecretTakesPrecedenceOverUnknownAge() {
         ofCi(new TokenRotation(), "token:ci@pve!old:0:1:created=2025-01-01:\ntoken:ci@pve!who:0:1::\n")
                 .failsAs(Severity.MEDIUM, "older than 365 days: ci@pve!old")
                 .showing("token ci@pve!who: no date");
     }
 
     @Test
-    void aListForOneClusterNeedsToKnowWhichThisIs() {
+    void clusterSpecificListRequiresClusterIdentity() {
         bench(
                         new TokenRotation(),
                         with("user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:1:created=2026-11-01:\n")

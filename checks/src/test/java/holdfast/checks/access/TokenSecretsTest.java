@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class TokenSecretsTest {
 
     @Test
-    void orphansOfBothKindsAreTold() {
+    void missingAndOrphanedSecretsAreReported() {
         bench(
                         new TokenSecrets(),
                         with("user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:1::\n")
@@ -25,7 +25,7 @@ final class TokenSecretsTest {
     }
 
     @Test
-    void secretsThatCannotBeReadAreNotAPass() {
+    void unreadableSecretsAreUnknown() {
         bench(new TokenSecrets(), wellKept().unread("secrets").source())
                 .cannotTell("the token IDs in token.cfg could not be read: secrets: cat: Input/output error");
     }

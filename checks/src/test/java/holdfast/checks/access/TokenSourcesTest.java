@@ -21,7 +21,7 @@ final class TokenSourcesTest {
     private static final String TOKEN = "alice@pve!backup";
     private static final LocalDate TODAY = LocalDate.ofInstant(FakeSource.NOW, ZoneOffset.UTC);
 
-    /** The token's uses of the last days, each as address and day of November. */
+    /** Returns a node with these recent uses of the token, each an address and a day in November. */
     private static SomeAccess used(String... uses) {
         StringBuilder lines = new StringBuilder();
         for (String one : uses) {
@@ -35,7 +35,7 @@ final class TokenSourcesTest {
         return "access: { lists: [ { tokens: [ { id: '%s', from: [%s] } ] } ] }".formatted(TOKEN, networks);
     }
 
-    /** What scans of so many days remember: addresses, and how many days ago each was first used. */
+    /** Returns a history of this many days: addresses, and how many days ago each was first used. */
     private static Memory known(int days, Map<String, Integer> addresses) {
         TreeMap<String, Days> uses = new TreeMap<>();
         addresses.forEach((address, ago) -> uses.put(address, new Days(TODAY.minusDays(ago), TODAY)));
@@ -46,7 +46,7 @@ final class TokenSourcesTest {
     }
 
     @Test
-    void aUseFromOutsideOfTheListIsToldAtOnce() {
+    void useFromUnlistedAddressIsReportedImmediately() {
         SomeAccess some = used("192.0.2.7 19", "203.0.113.9 20", "203.0.113.9 21");
         bench(new TokenSources(), some.source())
                 .under(from("192.0.2.0/24, '2001:db8::/32'"))
@@ -63,7 +63,7 @@ final class TokenSourcesTest {
     }
 
     @Test
-    void aNewAddressOfATokenThatHadTheSameOnesForLongIsTold() {
+    void newAddressOfStableTokenIsReported() {
         bench(
                         new TokenSources(),
                         used("203.0.113.9 20")
@@ -80,7 +80,7 @@ final class TokenSourcesTest {
     }
 
     @Test
-    void oneWhoseAddressesChangeAnywayIsNot() {
+    void newAddressOfRoamingTokenPasses() {
         bench(
                         new TokenSources(),
                         used("203.0.113.9 20")
@@ -96,14 +96,14 @@ final class TokenSourcesTest {
     }
 
     @Test
-    void untilScansHaveWatchedForLongNoAddressIsStrange() {
+    void shortHistoryIsSkipped() {
         bench(new TokenSources(), used("203.0.113.9 20").source())
                 .skips("stored scans have not watched for 30 days yet");
         bench(new TokenSources(), used().source()).passes();
     }
 
     @Test
-    void manyMachinesInADayAreTold() {
+    void manyAddressesInOneDayAreReported() {
         String[] uses = new String[16];
         for (int i = 0; i < uses.length; i++) {
             uses[i] = "192.0.2.%d 20".formatted(i + 1);
@@ -116,7 +116,7 @@ final class TokenSourcesTest {
     }
 
     @Test
-    void membersPassOnWhatIsAskedOfAnother() {
+    void requestsForwardedByMembersAreIgnored() {
         FakeSource one =
                 used("192.0.2.12 20", "127.0.0.1 20", "::1 20").member(1, 2).source();
         FakeSource two = wellKept().member(2, 2).source();
@@ -124,7 +124,7 @@ final class TokenSourcesTest {
     }
 
     @Test
-    void aMemberWithoutALogHidesNoStranger() {
+    void unreadableMemberLogDoesNotHideUnexpectedAddress() {
         FakeSource one = used("203.0.113.9 20").member(1, 2).source();
         FakeSource two = wellKept().member(2, 2).source().silent("access.log", "it hung");
         bench(new TokenSources(), one, two).under(from("192.0.2.0/24")).fails(TOKEN);

@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The checks about API tokens. */
+/** Tests shared by the checks of API tokens. */
 final class TokensTest {
 
     static final List<Check<?>> CHECKS = List.of(
@@ -23,13 +23,13 @@ final class TokensTest {
 
     @ParameterizedTest
     @FieldSource("CHECKS")
-    void aWellKeptClusterPasses(Check<?> check) {
+    void compliantClusterPasses(Check<?> check) {
         bench(check, wellKept().source()).passes().neverPassesUnread();
     }
 
     @ParameterizedTest
     @FieldSource("CHECKS")
-    void aFreshNodePasses(Check<?> check) {
+    void freshNodePasses(Check<?> check) {
         bench(check, SomeAccess.fresh().source()).passes();
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class UnknownPrivilegesTest {
 
     @Test
-    void aPrivilegeThatWentWithAReleaseIsTold() {
+    void privilegeRemovedInThisVersionIsReported() {
         amongPeople(new UnknownPrivileges(), "role:Console:VM.Console,VM.Monitor:\nacl:1:/vms:alice@pve:Console:\n")
                 .failsAs(
                         Severity.MEDIUM,

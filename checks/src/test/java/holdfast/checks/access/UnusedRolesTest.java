@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class UnusedRolesTest {
 
     @Test
-    void aRoleThatNobodyHasIsTold() {
+    void unassignedRoleIsReported() {
         amongPeople(new UnusedRoles(), "role:Idle:VM.Audit:\n")
                 .failsAs(Severity.LOW, "custom roles that no ACL entry uses: Idle")
                 .advising("pveum role delete 'Idle'");
@@ -22,7 +22,7 @@ final class UnusedRolesTest {
     }
 
     @Test
-    void aFileThatWouldTakeMinutesIsNotLookedThrough() {
+    void oversizedUserConfigIsUnknown() {
         StringBuilder users = new StringBuilder();
         for (int i = 0; i < 5000; i++) {
             users.append("user:u%d@pve:1:0::::::\nacl:1:/mapping/m%d:u%d@pve:PVEMappingUser:\n".formatted(i, i, i));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class UnusedTokensTest {
 
     @Test
-    void aTokenThatNobodyUsesIsToldAlthoughItsUserIsThere() {
+    void unusedTokenOfActiveUserIsReported() {
         bench(new UnusedTokens(), wellKept().log(log("alice@pve")).source())
                 .under(POLICY)
                 .failsAs(Severity.LOW, "accounts with no recorded use in the last 5 days: alice@pve!backup")
@@ -21,7 +21,7 @@ final class UnusedTokensTest {
     }
 
     @Test
-    void aTokenThatNobodyCanUseIsNot() {
+    void unusableTokenIsNotReported() {
         bench(new UnusedTokens(), wellKept().users("""
                                         user:off@pve:0:0::::::
                                         token:off@pve!ci:0:1::

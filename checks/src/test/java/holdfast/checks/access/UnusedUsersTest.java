@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class UnusedUsersTest {
 
     @Test
-    void aUserThatTheLogDoesNotNameIsTold() {
+    void userMissingFromLogIsReported() {
         bench(new UnusedUsers(), wellKept().log(log("alice@pve", "carol@pve")).source())
                 .under(POLICY)
                 .failsAs(Severity.LOW, "accounts with no recorded use in the last 5 days: bob@pve")
@@ -28,7 +28,7 @@ final class UnusedUsersTest {
     }
 
     @Test
-    void whoWasNeverThereIsNamedFirst() {
+    void neverUsedAccountsAreListedFirst() {
         bench(
                         new UnusedUsers(),
                         wellKept()
@@ -40,7 +40,7 @@ final class UnusedUsersTest {
     }
 
     @Test
-    void aUserWhoseTokenWorksIsUsed() {
+    void tokenUseCountsForItsUser() {
         bench(
                         new UnusedUsers(),
                         wellKept()
@@ -51,7 +51,7 @@ final class UnusedUsersTest {
     }
 
     @Test
-    void oneThatWasOnlyRefusedIsNot() {
+    void rejectedRequestsDoNotCountAsUse() {
         bench(
                         new UnusedUsers(),
                         wellKept()
@@ -63,14 +63,14 @@ final class UnusedUsersTest {
     }
 
     @Test
-    void aLogThatDoesNotReachBackFarEnoughTellsWhoWasThereAndNobodyElse() {
+    void shortLogConfirmsUseButNotDisuse() {
         bench(new UnusedUsers(), wellKept().source()).passes("used within 90 days");
         bench(new UnusedUsers(), wellKept().log(log("alice@pve", "carol@pve")).source())
                 .skips("collecting data, day 10 of 90: no use of bob@pve");
     }
 
     @Test
-    void aMemberWithoutALogMayBeWhereTheyLogIn() {
+    void missingMemberLogPreventsPass() {
         FakeSource one = wellKept().member(1, 2).source();
         FakeSource two = wellKept().member(2, 2).source();
         bench(new UnusedUsers(), one, two).under(POLICY).passesThoughUnread("");
@@ -87,7 +87,7 @@ final class UnusedUsersTest {
                 .cannotTell("the access log has too many users and addresses to evaluate");
     }
 
-    /** Ten days of log, and scans that remember so many more. */
+    /** Returns a node with ten days of log and a history of this many days. */
     private static SomeAccess remembering(int days, Map<String, Integer> lastUses, Map<String, Integer> found) {
         LocalDate today = LocalDate.ofInstant(FakeSource.NOW, ZoneOffset.UTC);
         SortedMap<String, SortedMap<String, Memory.Days>> used = new TreeMap<>();
@@ -103,7 +103,7 @@ final class UnusedUsersTest {
     }
 
     @Test
-    void earlierScansKnowWhatTheLogForgot() {
+    void historyExtendsAccessLog() {
         bench(
                         new UnusedUsers(),
                         remembering(100, Map.of("bob@pve", 50), Map.of("bob@pve", 100))
@@ -127,7 +127,7 @@ final class UnusedUsersTest {
     }
 
     @Test
-    void aUserWhoCameLatelyHasTime() {
+    void recentlyCreatedUserPasses() {
         bench(
                         new UnusedUsers(),
                         remembering(100, Map.of(), Map.of("bob@pve", 3)).source())

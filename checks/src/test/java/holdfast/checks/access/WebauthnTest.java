@@ -31,7 +31,7 @@ final class WebauthnTest {
     }
 
     @Test
-    void withoutKeysAndSettingThereIsNothingToAsk() {
+    void nodeWithoutKeysOrSettingIsSkipped() {
         webauthn("", "pve1.example.org").skips("nobody has a WebAuthn key");
         bench(
                         new Webauthn(),
@@ -51,12 +51,12 @@ final class WebauthnTest {
         "id=example.org, pve1.example.org",
         "id=Example.org, PVE1.example.org"
     })
-    void aNameThatTheCertificateIsForPasses(String setting, String name) {
+    void domainCoveredByCertificatePasses(String setting, String name) {
         webauthn(setting, name).passes("among the names that the members' certificates are for");
     }
 
     @Test
-    void unrecognizedInputIsNoPass() {
+    void unrecognizedInputNeverPasses() {
         webauthn("id=example.org", "pve1.example.org").detectsMutations();
     }
 
@@ -69,7 +69,7 @@ final class WebauthnTest {
         "'id=example.org,origin=http://pve1.example.org', the origin of webauthn is not an https address",
         "rp=Lab, the id of webauthn is not a host's name"
     })
-    void onesThatDoNotFitAreTold(String setting, String why) {
+    void mismatchedSettingsAreReported(String setting, String why) {
         webauthn(setting, "pve1.example.org").failsAs(Severity.MEDIUM, why).advising("pvesh set /cluster/options");
     }
 }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A member of a cluster of two with two guests, 100 on pve1 and 101 on pve2, and what it sees of their backups. */
+/** Builds the backup data of one member of a two-node cluster, with guest 100 on pve1 and guest 101 on pve2. */
 final class BackupNode {
 
     private final int id;
@@ -28,7 +28,7 @@ final class BackupNode {
         return this;
     }
 
-    /** A storage on another machine. */
+    /** Adds a storage on another machine. */
     BackupNode server(String name, String address, String key) {
         return row("storage", name, "pbs", "away", address, key, "0");
     }
@@ -54,7 +54,7 @@ final class BackupNode {
         return this;
     }
 
-    /** Made after the backups were listed. */
+    /** Adds a guest that was created after the backups were listed. */
     BackupNode withGuest(int guest) {
         guests = "\"%d\": { \"node\": \"pve1\", \"type\": \"lxc\", \"version\": 1 },\n%s".formatted(guest, guests);
         return this;

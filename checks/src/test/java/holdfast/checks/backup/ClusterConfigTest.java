@@ -17,7 +17,7 @@ final class ClusterConfigTest {
         return "#: %s\n%s\n#= 0\n".formatted(name, text);
     }
 
-    /** What a node answers. */
+    /** The probe output of a node. */
     private record Node(String last, String trouble, String file, String timer, String others) {
 
         static final Node BARE = new Node("", "", "", "off", "");
@@ -77,7 +77,7 @@ final class ClusterConfigTest {
     }
 
     @Test
-    void aYoungCopyElsewherePasses() {
+    void recentOffNodeBackupPasses() {
         Node.copied(ELSEWHERE, Duration.ofHours(3))
                 .bench()
                 .passes("copied to " + ELSEWHERE + ", 3 hours ago")
@@ -90,7 +90,7 @@ final class ClusterConfigTest {
     }
 
     @Test
-    void withoutAPlaceTheFixAsksForOne() {
+    void fixIsRefusedWithoutDestination() {
         Node.BARE
                 .bench()
                 .fails("no job backs up this node's configuration")
@@ -99,7 +99,7 @@ final class ClusterConfigTest {
     }
 
     @Test
-    void withAPlaceTheFirstCopyIsTheProof() {
+    void fixIsVerifiedByFirstBackup() {
         Node.BARE.bench().under(NAMED).fails("nothing copies").mendedBy(steps -> {
             assertThat(steps.changes())
                     .filteredOn(Change.WriteFile.class::isInstance)
@@ -117,7 +117,7 @@ final class ClusterConfigTest {
     }
 
     @Test
-    void keysOfTwoKindsCannotLockOneCopy() {
+    void mixedAgeAndGpgRecipientsAreRefused() {
         Node.BARE
                 .bench()
                 .under("backup: { to: /mnt/usb, recipients: [age1%s, %s] }".formatted("q".repeat(58), "A".repeat(40)))
@@ -125,7 +125,7 @@ final class ClusterConfigTest {
     }
 
     @Test
-    void anOldCopySaysWhyThereIsNoYoungerOne() {
+    void oldBackupIsReportedWithLastError() {
         Node.copied("/mnt/pve/nas/holdfast", Duration.ofHours(50))
                 .troubled("/mnt/pve/nas/holdfast is full: 12 KiB are left, and the copy has 310")
                 .bench()
@@ -143,7 +143,7 @@ final class ClusterConfigTest {
     }
 
     @Test
-    void failedLastRunFailsAlthoughTheBackupIsRecent() {
+    void failedLastRunFailsEvenIfBackupIsRecent() {
         Node.copied(ELSEWHERE, Duration.ofHours(1))
                 .troubled("the copy of config.db lacks what /etc/pve holds")
                 .bench()
@@ -151,7 +151,7 @@ final class ClusterConfigTest {
     }
 
     @Test
-    void backupOfAnEarlierScriptDoesNotCount() {
+    void backupByEarlierScriptDoesNotCount() {
         Node recent = Node.copied(ELSEWHERE, Duration.ofHours(1));
         CheckBench.bench(new ClusterConfig(), recent.source("yes")).fails("has not run since it was changed");
         FakeSource withdrawn =
@@ -162,7 +162,7 @@ final class ClusterConfigTest {
     }
 
     @Test
-    void noBackupCountsWhileTheLogIsDeleted() {
+    void noBackupCountsWhileWriteAheadLogIsDeleted() {
         Node recent = Node.copied(ELSEWHERE, Duration.ofHours(1));
         FakeSource deleted = recent.source()
                 .answers(
@@ -173,7 +173,7 @@ final class ClusterConfigTest {
     }
 
     @Test
-    void aRecordOfACopyThatIsGoneIsNotBelieved() {
+    void recordOfMissingBackupIsNotTrusted() {
         Node copied = Node.copied("/mnt/pve/nas/holdfast", Duration.ofHours(3));
         copied.there("gone").bench().fails("no longer exists");
         copied.there("0").bench().fails("has 0 bytes instead of the original 316506");
@@ -187,7 +187,7 @@ final class ClusterConfigTest {
     }
 
     @Test
-    void copiesThatEndOrGoElsewhereFail() {
+    void disabledTimerOrPolicyMismatchFails() {
         Node.copied(ELSEWHERE, Duration.ofHours(3)).untimed().bench().fails("holdfast-backup.timer is off");
         Node.copied("/mnt/usb", Duration.ofHours(3))
                 .bench()
@@ -200,7 +200,7 @@ final class ClusterConfigTest {
     }
 
     @Test
-    void whatSomebodyElseCopiesIsNotJudgedUnseen() {
+    void thirdPartyBackupJobIsUnknown() {
         Node.BARE
                 .beside("/etc/cron.d/backup\tproxmox-backup-client\tperhaps")
                 .bench()
@@ -209,7 +209,7 @@ final class ClusterConfigTest {
                 .beside("/etc/cron.d/backup\tproxmox-backup-client\twithout")
                 .bench()
                 .fails("/etc/cron.d/backup copies /etc without /etc/pve");
-        // Who names a place wants copies there.
+        // If the policy sets a destination, backups must go there.
         Node.BARE
                 .beside("/etc/cron.d/backup\tborg\tperhaps")
                 .bench()
@@ -218,7 +218,7 @@ final class ClusterConfigTest {
     }
 
     @Test
-    void anotherHourIsNoNews() {
+    void backupAgeDoesNotChangeFingerprint() {
         Node.copied(ELSEWHERE, Duration.ofHours(50))
                 .bench()
                 .fails("50 hours old")

@@ -19,7 +19,7 @@ final class CopiesScriptTest {
         "cp -t /mnt/nas /etc/pve/user.cfg, true",
         "tar czf /mnt/nas/pve.tgz /etc/pve, true"
     })
-    void onlyAJobThatReadsTheConfigurationMayBeABackup(String command, boolean listed, @TempDir Path root) {
+    void onlyJobsThatReadConfigurationCountAsPossibleBackups(String command, boolean listed, @TempDir Path root) {
         String output = new ScriptNode(root)
                 .moving("var")
                 .file("/etc/crontab", "0 3 * * * root " + command + "\n")

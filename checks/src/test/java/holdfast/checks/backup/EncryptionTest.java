@@ -15,7 +15,7 @@ final class EncryptionTest {
     }
 
     @Test
-    void whatStaysInTheHouseNeedsNoKey() {
+    void onSiteBackupsNeedNoEncryption() {
         for (String address : new String[] {"192.168.1.5", "10.0.0.1", "100.70.1.1", "fd00::1"}) {
             on(new BackupNode(1).server("pbs", address, "-").backup("pbs", 100, 1))
                     .skips("no backup storage has a public address");
@@ -23,7 +23,7 @@ final class EncryptionTest {
     }
 
     @Test
-    void withoutAKeyOthersCanReadThem() {
+    void unencryptedOffSiteBackupsFail() {
         on(new BackupNode(1).server("pbs", "8.8.4.4", "-").backup("pbs", 100, 1))
                 .failsAs(Severity.MEDIUM, "the backups on pbs are not encrypted")
                 .advising("test -e /etc/pve/priv/storage/pbs.enc || pvesm set pbs --encryption-key autogen")
@@ -34,7 +34,7 @@ final class EncryptionTest {
     }
 
     @Test
-    void theKeyHasToBeElsewhereToo() {
+    void keyMustHaveCopyOutsideCluster() {
         BackupNode node = new BackupNode(1).server("pbs", "2001:db8::5", KEY).encrypted("pbs", 100, 1);
         on(node).fails("the encryption key of storage pbs has no known copy outside the cluster")
                 .advising("key paperkey /etc/pve/priv/storage/pbs.enc");
@@ -50,7 +50,7 @@ final class EncryptionTest {
     }
 
     @Test
-    void aBackupFromBeforeTheKeyIsTold() {
+    void backupOlderThanKeyIsReported() {
         on(new BackupNode(1)
                         .row("storage", "pbs", "pbs", "away", "2001:db8::5", KEY, "1")
                         .backup("pbs", 100, 1))
@@ -58,7 +58,7 @@ final class EncryptionTest {
     }
 
     @Test
-    void aServerThatIsSilentIsUnknown() {
+    void unreachableServerIsUnknown() {
         on(new BackupNode(1)
                         .row("storage", "pbs", "pbs", "away", "2001:db8::5", KEY, "1")
                         .row("silent", "pbs", "connection refused"))
@@ -66,14 +66,14 @@ final class EncryptionTest {
     }
 
     @Test
-    void fingerprintIsRecordedFromTheKeyFilesPath() {
+    void adviceRecordsFingerprintFromKeyFile() {
         on(new BackupNode(1).server("pbs", "8.8.4.4", "1").encrypted("pbs", 100, 1))
                 .fails("the key of the backups on pbs is in the cluster")
                 .advising("pvesm set pbs --encryption-key /etc/pve/priv/storage/pbs.enc");
     }
 
     @Test
-    void encryptedBackupsWithoutAKeyNeedTheOldKey() {
+    void encryptedBackupsWithoutKeyRequireOldKey() {
         on(new BackupNode(1).server("pbs", "8.8.4.4", "-").encrypted("pbs", 100, 1))
                 .fails("pbs holds encrypted backups, but has no key")
                 .advising("pvesm set pbs --encryption-key KEY_FILE");

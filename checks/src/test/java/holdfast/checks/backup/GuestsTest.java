@@ -19,14 +19,14 @@ final class GuestsTest {
     }
 
     @Test
-    void aBackupOfEachGuestOnAServerIsEnough() {
+    void recentBackupOfEachGuestPasses() {
         on(pbs(1).backup("pbs", 100, 1).backup("pbs", 101, 7))
                 .passes("all 2 guests have a backup of the last 8 days")
                 .detectsMutations();
     }
 
     @Test
-    void oneThatIsTooOldOrMissingFails() {
+    void oldOrMissingBackupFails() {
         on(pbs(1).backup("pbs", 100, 9))
                 .failsAs(
                         Severity.HIGH,
@@ -41,13 +41,13 @@ final class GuestsTest {
     }
 
     @Test
-    void whatLiesBesideTheGuestIsLostWithIt() {
+    void backupOnSameNodeDoesNotCount() {
         BackupNode one = new BackupNode(1).folder("local").backup("local", 100, 1);
         BackupNode two = new BackupNode(2).folder("local").backup("local", 101, 1);
         on(one, two)
                 .fails("2 of 2 guests have no backup of the last 8 days but on the machine that they run on")
                 .showing("vm:100 on pve1: only on its own machine, 1 days old");
-        // The disk of the other member is another machine.
+        // A disk of the other member counts as another machine.
         on(
                         new BackupNode(1).folder("local").backup("local", 101, 1),
                         new BackupNode(2).folder("local").backup("local", 100, 1))
@@ -55,7 +55,7 @@ final class GuestsTest {
     }
 
     @Test
-    void aBackupServerOnTheGuestsOwnNodeIsNoOtherMachine() {
+    void backupServerOnSameNodeDoesNotCount() {
         on(new BackupNode(1)
                         .server("pbs", "192.0.2.11", "-")
                         .backup("pbs", 100, 1)
@@ -64,7 +64,7 @@ final class GuestsTest {
     }
 
     @Test
-    void aNewMachineAndThoseThatNeedNoneAreLeftOut() {
+    void newAndExemptGuestsAreExcluded() {
         on(pbs(1).backup("pbs", 101, 1).made(100, 2))
                 .passes("the guest has a backup from the last 8 days on another machine; 1 more are younger");
         on(pbs(1).made(100, 2).made(101, 3)).skips("no guest is older than 8 days");
@@ -77,7 +77,7 @@ final class GuestsTest {
     }
 
     @Test
-    void aStorageThatIsSilentMakesItUnknownWhereNoOtherHasOne() {
+    void unreachableStorageIsUnknownUnlessAnotherHasBackup() {
         BackupNode silent = pbs(1).row("silent", "pbs", "it does not answer");
         on(silent)
                 .cannotTell(
@@ -87,7 +87,7 @@ final class GuestsTest {
     }
 
     @Test
-    void serverOnTheGuestsNodeIsRecognizedFromAnyMember() {
+    void serverOnGuestNodeIsRecognizedFromAnyMember() {
         BackupNode home = new BackupNode(1).row("storage", "pbs", "pbs", "here", "192.0.2.50", "-", "0");
         on(home.backup("pbs", 100, 1), pbs(2).backup("pbs", 100, 1).backup("pbs", 101, 1))
                 .fails("1 of 2 guests has no backup from the last 8 days but on the machine that they run on: vm:100");
@@ -96,7 +96,7 @@ final class GuestsTest {
     }
 
     @Test
-    void excludedDisksFailUnlessTheyAreDataDisksExcludedOnPurpose() {
+    void excludedDisksFailUnlessExplicitlyExcludedDataDisks() {
         on(covered().row("excluded", "100", "scsi0", "system"))
                 .fails("disks are excluded from the backups of vm:100")
                 .showing("scsi0 has backup=0");
@@ -112,7 +112,7 @@ final class GuestsTest {
     }
 
     @Test
-    void unknownFileSystemMattersOnlyIfItHoldsTheBackup() {
+    void unknownFileSystemMattersOnlyIfItContainsBackup() {
         on(new BackupNode(1)
                         .folder("x")
                         .row("unplaced", "x", "virtiofs")

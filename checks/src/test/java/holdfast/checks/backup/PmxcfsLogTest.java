@@ -20,7 +20,7 @@ final class PmxcfsLogTest {
     }
 
     @Test
-    void deletedLogNeedsAManualRestart() {
+    void deletedLogRequiresManualRestart() {
         holding("config.db\nconfig.db-shm (deleted)\nconfig.db-wal (deleted)")
                 .fails("config.db-shm, config.db-wal")
                 .advising("systemctl restart pve-cluster")
@@ -28,7 +28,7 @@ final class PmxcfsLogTest {
     }
 
     @Test
-    void processWithoutALogIsUnknown() {
+    void processWithoutLogIsUnknown() {
         holding("").cannotTell("no write-ahead log");
     }
 }

@@ -33,7 +33,7 @@ final class ScriptTest {
     }
 
     @Test
-    void settingsThatAreNotValidAreNotWrittenBack() {
+    void invalidSettingsAreNotWrittenBack() {
         node(section("script", "withdrawn=yes\nto=/mnt/$(reboot)\nkeep=3\nrecipients="))
                 .refusesToMend("not recognized");
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The script itself, on files as Proxmox VE writes them and with a pvesh that answers as the API does. */
+/** Runs the probe script on files in the Proxmox VE format, with a stub pvesh that responds like the API. */
 final class StoredBackupsTest {
 
     @TempDir
@@ -82,7 +82,7 @@ final class StoredBackupsTest {
     }
 
     @Test
-    void eachStorageIsAskedForItsBackupsAndTheNewestGoodOneCounts() throws Exception {
+    void everyStorageIsQueriedAndNewestValidBackupCounts() throws Exception {
         write("etc/pve/storage.cfg", """
                 dir: local
                 \tpath /var/lib/vz
@@ -138,9 +138,9 @@ final class StoredBackupsTest {
         assertThat(Files.readString(root.resolve("out"))).doesNotContain("secret");
     }
 
-    /** A backup server beside Proxmox VE, or in a guest of this node, burns with it. */
+    /** A backup server on this node, or in one of its guests, is lost with the node. */
     @Test
-    void aServerOnThisVeryNodeIsNotAway() throws Exception {
+    void serverOnSameNodeIsNotRemote() throws Exception {
         write(
                 "etc/pve/storage.cfg",
                 "pbs: own\n\tdatastore x\n\tserver 127.0.0.1\n\npbs: guest\n\tdatastore x\n\tserver 192.0.2.77\n");
@@ -155,7 +155,7 @@ final class StoredBackupsTest {
     }
 
     @Test
-    void aContainerTellsByItsTaskWhenItWasMade() throws Exception {
+    void containerCreationTimeComesFromTaskLog() throws Exception {
         write(
                 "var/log/pve/tasks/index",
                 "UPID:pve1:000F4A5C:0CBCF2F2:6AB13B80:vzcreate:102:root@pam: 6AB13B90 OK\nUPID:pve1:000F4A5D:0CBCF2F2:6AB13B80:vzcreate:103:root@pam: 6AB13B90 no space\n");
@@ -165,20 +165,20 @@ final class StoredBackupsTest {
     }
 
     @Test
-    void aStorageThatHangsIsNotWaitedFor() throws Exception {
+    void hangingStorageTimesOut() throws Exception {
         write("etc/pve/storage.cfg", "nfs: slow\n\tserver 192.0.2.60\n\texport /srv\n\tcontent backup\n");
         assertThat(read().silent()).containsEntry("slow", "it does not answer");
     }
 
     @Test
-    void withoutGuestsNothingIsAsked() throws Exception {
+    void nodeWithoutGuestsQueriesNoStorage() throws Exception {
         write("etc/pve/.vmlist", "{\n\"version\": 1,\n\"ids\": {\n}\n}\n");
         assertThat(read().storages()).isEmpty();
         assertThat(root.resolve("asked")).doesNotExist();
     }
 
     @Test
-    void keyFileEncryptsWithoutALineInStorageCfg() throws Exception {
+    void keyFileEnablesEncryptionWithoutStorageCfgLine() throws Exception {
         write("etc/pve/storage.cfg", "pbs: copied\n\tserver 192.0.2.50\n\npbs: plain\n\tserver 192.0.2.50\n");
         write("etc/pve/priv/storage/copied.enc", "{}\n");
         assertThat(read().storages().stream().filter(StoredBackups.Storage::encrypts))
@@ -204,7 +204,7 @@ final class StoredBackupsTest {
     }
 
     @Test
-    void mountTableDecidesWhereADirectoryIs() throws Exception {
+    void mountTableDeterminesDirectoryLocation() throws Exception {
         write(
                 "proc/mounts",
                 "/dev/sda1 / ext4 rw 0 0\nnas:/x /mnt/nas nfs4 rw,addr=192.0.2.60 0 0\nme:/x /mnt/me nfs4 rw,addr=127.0.0.1 0 0\nx /mnt/odd virtiofs rw 0 0\n");
@@ -253,7 +253,7 @@ final class StoredBackupsTest {
     }
 
     @Test
-    void cachedListIsDiscardedWhenAnArchiveChanges() throws Exception {
+    void cachedListIsDiscardedWhenArchiveChanges() throws Exception {
         write("proc/mounts", "/dev/sda1 / ext4 rw 0 0\n");
         write("etc/pve/storage.cfg", "dir: disk\n\tpath %s\n\tcontent backup\n".formatted(root));
         write("dump/vzdump-qemu-100-2026_01_01-00_00_00.vma.zst", "archive");

@@ -9,7 +9,7 @@ import holdfast.testkit.Pem;
 import java.time.Duration;
 import java.time.Instant;
 
-/** The certificate files of a node, and what its API serves: healthy until a test says otherwise. */
+/** Builds the certificate files of a node and the certificate that its API serves. The default is healthy. */
 final class CertificateNode {
 
     private String node = Pem.node(in(600));
@@ -28,7 +28,7 @@ final class CertificateNode {
     private String hosts = "192.0.2.11 pve1.example.com pve1";
     private String resolver = "search example.com";
 
-    /** So many days after the tests' "now", and an hour. */
+    /** Returns the time this many days and one hour after the fixed test time. */
     static Instant in(long days) {
         return FakeSource.NOW.plus(Duration.ofDays(days)).plus(Duration.ofHours(1));
     }
@@ -60,7 +60,7 @@ final class CertificateNode {
         return this;
     }
 
-    /** Where /etc/pve/local leads. */
+    /** Sets the target of /etc/pve/local. */
     CertificateNode local(String target) {
         local = target;
         return this;
@@ -71,7 +71,7 @@ final class CertificateNode {
         return this;
     }
 
-    /** What systemd says of the timer behind the renewal. */
+    /** Sets the systemd state of the renewal timer. */
     CertificateNode renewedBy(String load, String active, String unitFile) {
         timer = section("timer", timer(load, active, unitFile));
         return this;
@@ -87,7 +87,7 @@ final class CertificateNode {
                 .formatted(load, active, unitFile);
     }
 
-    /** The last task that ordered a certificate, so many days ago, and how it ended. */
+    /** Sets the age and the result of the last certificate order task. */
     CertificateNode ordered(long daysAgo, String ended) {
         order = "%d\nUPID:pve1:00000A1B:0000C3D4:6A000000:acmerenew::root@pam:\n%s"
                 .formatted(in(-daysAgo).getEpochSecond(), ended);
@@ -104,7 +104,7 @@ final class CertificateNode {
         return this;
     }
 
-    /** The cluster knows the node by this address. */
+    /** Sets the node's cluster address. */
     CertificateNode member(String address) {
         members = """
                 {
@@ -129,7 +129,7 @@ final class CertificateNode {
         return this;
     }
 
-    /** What ss(8) says of the API's port. */
+    /** Sets the ss(8) output for the API port. */
     CertificateNode heldBy(String line) {
         listeners = line;
         return this;

@@ -31,27 +31,27 @@ final class ExpiryTest {
     }
 
     @Test
-    void certificatesThatStayValidPass() {
+    void validCertificatesPass() {
         on(node())
                 .passes("the next certificate to expire is pve-ssl.pem, in 600 days")
                 .neverPassesUnread();
     }
 
     @Test
-    void theCustomCertificateAndTheAuthorityCountToo() {
+    void customCertificateAndCaAreIncluded() {
         on(node().custom(Pem.node(in(90)))).passes("the next certificate to expire is pveproxy-ssl.pem, in 90 days");
         on(node().authority(Pem.authority(in(400))))
                 .passes("the next certificate to expire is pve-root-ca.pem, in 400 days");
     }
 
     @Test
-    void fewerDaysThanTheFirstLimitAreAWarning() {
+    void expiryWithinWarnDaysIsLow() {
         on(node().custom(Pem.node(in(29)))).failsAs(Severity.LOW, "pveproxy-ssl.pem expires in 29 days, on 2026-12-21");
         on(node().custom(Pem.node(in(30)))).passes();
     }
 
     @Test
-    void fewerDaysThanTheSecondLimitAreAFailure() {
+    void expiryWithinFailDaysIsHigh() {
         on(node().node(Pem.node(in(6))))
                 .failsAs(Severity.HIGH, "pve-ssl.pem expires in 6 days")
                 .advising("pvecm updatecerts --force");
@@ -59,7 +59,7 @@ final class ExpiryTest {
     }
 
     @Test
-    void beforeARenewalIsDueFewDaysAreNoNews() {
+    void autoRenewedCertificatePassesUntilRenewalIsOverdue() {
         on(node().node(Pem.node(in(13)))).passes("the next certificate to expire is pve-ssl.pem, in 13 days");
         on(node().node(Pem.node(in(12))))
                 .failsAs(Severity.LOW, "and pveupdate, which renews it below 14, has not")
@@ -70,7 +70,7 @@ final class ExpiryTest {
     }
 
     @Test
-    void whatNobodyRenewsComesBeforeWhatIsRenewedSooner() {
+    void manualCertificateIsReportedBeforeAutoRenewedOne() {
         on(node().node(Pem.node(in(14))).custom(Pem.node(in(20))))
                 .fails("pveproxy-ssl.pem expires in 20 days")
                 .differsAfter(
@@ -78,7 +78,7 @@ final class ExpiryTest {
     }
 
     @Test
-    void oneThatLivesForDaysIsRenewedEveryDay() {
+    void shortLivedCertificateIsExpectedToRenewDaily() {
         on(node().custom(Pem.lasting(Duration.ofDays(6), in(5))).ordersFromAcme())
                 .passes();
         on(node().custom(Pem.lasting(Duration.ofDays(6), in(3))).ordersFromAcme())
@@ -86,46 +86,46 @@ final class ExpiryTest {
     }
 
     @Test
-    void theLimitsAreThePolicys() {
+    void policySetsThresholds() {
         on(node().custom(Pem.node(in(80))))
                 .under("certificates: { warn_days: 90, fail_days: 85 }")
                 .failsAs(Severity.HIGH, "expires in 80 days");
     }
 
     @Test
-    void anExpiredOneIsSaidToBeSo() {
+    void expiredCertificateIsReported() {
         on(node().node(Pem.node(in(-3)))).failsAs(Severity.HIGH, "pve-ssl.pem expired 2 days ago, on 2026-11-19");
         on(node().node(Pem.node(FakeSource.NOW.minusSeconds(60)))).fails("pve-ssl.pem expired 0 days ago");
     }
 
     @Test
-    void anExpiredCustomCertificateBringsItsOwnAdvice() {
+    void expiredCustomCertificateHasSpecificAdvice() {
         on(node().custom(Pem.node(in(-1))))
                 .fails("pveproxy-ssl.pem expired")
                 .advising("pvenode cert set CERT.pem KEY.pem");
     }
 
     @Test
-    void anEndingAuthorityIsLeftToAPerson() {
+    void expiringCaRequiresManualReplacement() {
         on(node().authority(Pem.authority(in(5))))
                 .fails("pve-root-ca.pem expires in 5 days")
                 .advising("plan its replacement");
     }
 
     @Test
-    void garbageInAFileFails() {
+    void invalidFileContentFails() {
         on(node().node(GARBAGE)).fails("pve-ssl.pem cannot be used: pve-ssl.pem contains no readable certificate");
         on(node().custom(GARBAGE)).fails("pveproxy-ssl.pem cannot be used");
         on(node().node("")).fails("pve-ssl.pem holds no certificate");
     }
 
     @Test
-    void aMissingFileFails() {
+    void missingFileFails() {
         on(node().withoutNode()).fails("pve-ssl.pem cannot be used: pve-ssl.pem does not exist");
     }
 
     @Test
-    void everyFileIsInTheEvidence() {
+    void evidenceListsEveryFile() {
         on(node().custom(Pem.node(in(3))))
                 .fails("pveproxy-ssl.pem")
                 .showing("pve-ssl.pem: valid until 2028-07-14, 600 days left")
@@ -133,7 +133,7 @@ final class ExpiryTest {
     }
 
     @Test
-    void withoutPmxcfsNothingCanBeTold() {
+    void unmountedPmxcfsIsUnknown() {
         bench(
                         new Expiry(),
                         new FakeSource()
@@ -141,7 +141,7 @@ final class ExpiryTest {
                 .cannotTell("/etc/pve is not mounted");
     }
 
-    // ------------------------------------------------------------------ the fix
+    // ------------------------------------------------------------------ fix
 
     private static final Change.Run UPDATECERTS = new Change.Run(
             "pvecm updatecerts --force",
@@ -158,7 +158,7 @@ final class ExpiryTest {
             Duration.ofMinutes(3));
 
     @Test
-    void theNodesOwnIsSignedAnewAndLoadedWithoutARestart() {
+    void fixRenewsNodeCertificateAndReloadsWithoutRestart() {
         on(node().node(Pem.node(in(-3)))).mendedBy(steps -> {
             assertThat(steps.changes()).containsExactly(UPDATECERTS, ApiEndpoint.RELOAD);
             assertThat(steps.risk()).isEqualTo(FixRisk.SAFE);
@@ -169,25 +169,25 @@ final class ExpiryTest {
     }
 
     @Test
-    void aWarningIsMendedToo() {
+    void warningIsFixable() {
         on(node().node(Pem.node(in(10))))
                 .mendedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
     }
 
     @Test
-    void aMissingOrBrokenOneOfTheNodeIsMadeAnew() {
+    void missingOrInvalidNodeCertificateIsRegenerated() {
         on(node().withoutNode()).mendedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
         on(node().node(GARBAGE)).mendedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
     }
 
     @Test
-    void oneThatSomebodyPutInThePlaceOfTheNodesOwnIsLeft() {
+    void manuallyInstalledNodeCertificateIsNotReplaced() {
         on(node().node(Pem.certificate("CN=pve1", "CN=Corporate CA", in(3))))
                 .refusesToMend("pve-ssl.pem was not made by this cluster's CA but by CN=Corporate CA");
     }
 
     @Test
-    void anAuthorityThatEndsSignsNothing() {
+    void fixIsRefusedIfCaExpiresSoon() {
         on(node().authority(Pem.authority(in(5)))).refusesToMend("no command renews it");
         on(node().node(Pem.node(in(1))).authority(Pem.authority(in(5)))).refusesToMend("no command renews it");
         on(node().node(Pem.node(in(1))).authority(Pem.authority(in(14))))
@@ -199,25 +199,25 @@ final class ExpiryTest {
     }
 
     @Test
-    void oneFromAcmeIsOrderedAnew() {
+    void acmeCertificateIsRenewed() {
         on(node().custom(Pem.node(in(3))).ordersFromAcme())
                 .mendedBy(steps -> assertThat(steps.changes()).containsExactly(ORDER, ApiEndpoint.RELOAD));
     }
 
     @Test
-    void bothAreRenewedAndLoadedOnce() {
+    void bothCertificatesAreRenewedWithOneReload() {
         on(node().node(Pem.node(in(3))).custom(Pem.node(in(3))).ordersFromAcme())
                 .mendedBy(steps -> assertThat(steps.changes()).containsExactly(UPDATECERTS, ORDER, ApiEndpoint.RELOAD));
     }
 
     @Test
-    void anUploadedOneIsLeftToWhoeverUploadedIt() {
+    void uploadedCertificateIsNotReplaced() {
         on(node().custom(Pem.node(in(3)))).refusesToMend("pveproxy-ssl.pem was uploaded by somebody");
         on(node().node(Pem.node(in(3))).custom(Pem.node(in(3)))).refusesToMend("was uploaded by somebody");
     }
 
     @Test
-    void acmeDoesNotRenewWhatCannotBeRead() {
+    void unreadableAcmeCertificateIsNotRenewed() {
         on(node().custom(GARBAGE).ordersFromAcme())
                 .refusesToMend("an ACME order renews a certificate that can be read");
     }
@@ -225,7 +225,7 @@ final class ExpiryTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "nodes/", "nodes/../priv", "nodes/pve1;reboot", "/etc/passwd", "nodes/pve1\nnodes/pve2"})
-    void aNodeThatDoesNotTellItsNameIsLeft(String target) {
+    void fixIsRefusedWithoutValidNodeName(String target) {
         on(node().node(Pem.node(in(3))).local(target)).refusesToMend("the node's own name");
     }
 }

@@ -19,7 +19,7 @@ final class NamesTest {
 
     private static final String LOCALS = "localhost 127.0.0.1 ::1 ";
 
-    /** The node's certificate, made by the cluster's CA for these names beside those of every node. */
+    /** Returns a node whose certificate was issued by the cluster CA for these names and the local ones. */
     private static CertificateNode own(String names) {
         return new CertificateNode()
                 .node(Pem.certificate(
@@ -40,17 +40,17 @@ final class NamesTest {
         return bench(new Names(), node.source());
     }
 
-    // ------------------------------------------------------------------ the cluster's own
+    // ------------------------------------------------------------------ cluster CA
 
     @Test
-    void whatProxmoxWritesIntoItIsEnough() {
+    void defaultProxmoxNamesPass() {
         on(own("192.0.2.11 pve1 pve1.example.com"))
                 .passes("port 8006 serves a certificate for localhost, 127.0.0.1,")
                 .neverPassesUnread();
     }
 
     @Test
-    void anAddressThatChangedIsMissing() {
+    void changedAddressFails() {
         on(own("192.0.2.99 pve1 pve1.example.com"))
                 .fails("the certificate on port 8006 is not valid for 192.0.2.11")
                 .showing("the node is pve1, pve1.example.com, 192.0.2.11")
@@ -59,20 +59,20 @@ final class NamesTest {
     }
 
     @Test
-    void theAddressIsTheOneThatTheClusterKnows() {
+    void clusterAddressIsRequired() {
         on(own("10.0.0.1 pve1 pve1.example.com").member("10.0.0.1")).passes();
         on(own("192.0.2.11 pve1 pve1.example.com").member("10.0.0.1")).fails("is not for 10.0.0.1");
         on(own("2001:db8::b pve1").member("2001:db8::b").hosts("")).passes();
     }
 
     @Test
-    void oneOfSeveralAddressesIsEnoughWithoutACluster() {
+    void anyOneAddressSufficesOnStandaloneNode() {
         on(own("2001:db8::b pve1").hosts("127.0.1.1 pve1\n192.0.2.11 pve1 # old\n2001:db8::b pve1"))
                 .passes();
     }
 
     @Test
-    void theDomainCountsOnlyWhereBothFilesAgree() {
+    void domainIsRequiredOnlyIfHostsAndResolvConfAgree() {
         on(own("192.0.2.11 pve1 pve1.old.example").resolver("search tail1234.ts.net example.com"))
                 .passes();
         on(own("192.0.2.11 pve1").resolver("")).passes();
@@ -84,17 +84,17 @@ final class NamesTest {
     }
 
     @Test
-    void aNodeThatWasRenamedHasACertificateForTheOldName() {
+    void certificateForOldNodeNameFails() {
         on(own("192.0.2.11 pve")).fails("is not for pve1, pve1.example.com");
     }
 
     @Test
-    void aCommonNameAloneIsForNobody() {
+    void commonNameAloneIsInsufficient() {
         on(new CertificateNode()).fails("is not for pve1, pve1.example.com, 192.0.2.11");
     }
 
     @Test
-    void thePolicysNamesCountToo() {
+    void policyNamesAreRequired() {
         CertificateNode node = own("192.0.2.11 pve1 pve1.example.com");
         on(node).under("certificates: { names: [PVE1.example.com, 192.0.2.11] }")
                 .passes();
@@ -108,7 +108,7 @@ final class NamesTest {
     }
 
     @Test
-    void whatIsNotServedIsNotMadeAnew() {
+    void fixIsRefusedIfServedCertificateDiffers() {
         on(own("192.0.2.11 pve1 pve1.example.com").serves(Pem.node(in(20))))
                 .fails("is not for pve1")
                 .refusesToMend("what is served is not what is in pve-ssl.pem");
@@ -116,19 +116,19 @@ final class NamesTest {
                 .refusesToMend("port 8006 is held by nginx");
     }
 
-    // ------------------------------------------------------------------ another CA's
+    // ------------------------------------------------------------------ external CA
 
     @Test
-    void oneFromAnotherCaHasTheNodesNameInSomeDomain() {
+    void externalCertificatePassesWithNodeNameInAnyDomain() {
         on(custom("pve1.example.com")).passes().neverPassesUnread();
         on(custom("pve1.public.example")).passes();
         on(custom("*.public.example")).passes();
         on(custom("192.0.2.11")).passes();
     }
 
-    /** Only the policy knows what people call a node. */
+    /** Only the policy can say which names clients use for a node. */
     @Test
-    void oneForAServicesNameIsRight() {
+    void certificateForServiceNamePasses() {
         on(custom("shop.example.com")).passes("serves a certificate for shop.example.com");
         on(custom("shop.example.com"))
                 .under("certificates: { names: [pve.example.com] }")
@@ -136,7 +136,7 @@ final class NamesTest {
     }
 
     @Test
-    void whatThePolicyNamesHasToBeInIt() {
+    void externalCertificateMustCoverPolicyNames() {
         on(custom("pve1.example.com"))
                 .under("certificates: { names: [pve1.example.com, pve.example.com] }")
                 .failsAs(Severity.MEDIUM, "is not for pve.example.com")
@@ -147,7 +147,7 @@ final class NamesTest {
     }
 
     @Test
-    void oneWithoutItsIntermediateFails() {
+    void missingIntermediateFails() {
         on(custom("pve1.example.com").issuerMissing())
                 .failsAs(
                         Severity.LOW,
@@ -160,7 +160,7 @@ final class NamesTest {
     }
 
     @Test
-    void aRootThatOnlyClientsKnowIsNamedInThePolicy(@TempDir Path directory) throws IOException {
+    void policyCanTrustPrivateRootCa(@TempDir Path directory) throws IOException {
         List<String> pki = Pem.rootAndNode("CN=Example Root", in(80), "pve1.example.com");
         Path file = Files.writeString(directory.resolve("roots.pem"), "Our own\n" + Pem.authority(in(90)) + pki.get(0));
         String policy = "certificates: { ca_file: %s }".formatted(file);
@@ -174,10 +174,10 @@ final class NamesTest {
                 .fails("no root");
     }
 
-    // ------------------------------------------------------------------ what is not known
+    // ------------------------------------------------------------------ unknown
 
     @Test
-    void whatIsMissingForSureIsNotHiddenByWhatWasNotRead() {
+    void unreadableDataDoesNotHideMissingName() {
         on(own("192.0.2.11 pve1").local(""))
                 .under("certificates: { names: [pve.example.com] }")
                 .fails("is not for pve.example.com");
@@ -186,7 +186,7 @@ final class NamesTest {
     }
 
     @Test
-    void whereNothingIsServedNothingCanBeTold() {
+    void noServedCertificateIsUnknown() {
         on(own("pve1").serves("")).cannotTell("see pveproxy.listening");
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class RenewalTest {
 
-    /** A node with a certificate of 90 days, ordered 50 days ago. */
+    /** Returns a node with a 90-day certificate that was ordered 50 days ago. */
     private static CertificateNode node() {
         return new CertificateNode()
                 .custom(Pem.lasting(Duration.ofDays(90), in(40)))
@@ -26,7 +26,7 @@ final class RenewalTest {
     }
 
     @Test
-    void aTimerThatRunsAndAnOrderThatEndedWellPass() {
+    void activeTimerAndSuccessfulOrderPass() {
         on(node())
                 .passes("looks every day whether the certificate has to be renewed; 40 days left")
                 .neverPassesUnread()
@@ -36,12 +36,12 @@ final class RenewalTest {
     }
 
     @Test
-    void withoutAcmeThereIsNothingToRenew() {
+    void nodeWithoutAcmeIsSkipped() {
         on(new CertificateNode()).skips("orders no certificate");
     }
 
     @Test
-    void aTimerThatDoesNotRunIsStarted() {
+    void inactiveTimerIsStarted() {
         on(node().renewedBy("loaded", "inactive", "disabled"))
                 .failsAs(
                         Severity.MEDIUM,
@@ -64,7 +64,7 @@ final class RenewalTest {
     }
 
     @Test
-    void anOrderThatFailedSaysWhy() {
+    void failedOrderIsReportedWithReason() {
         on(node().ordered(1, "validating challenge 'https://acme.example/1' failed - status: invalid"))
                 .fails(
                         "the certificate has 40 days left, and the last ACME order failed: validating challenge 'https://acme.example/1' failed")
@@ -73,36 +73,36 @@ final class RenewalTest {
     }
 
     @Test
-    void whatCameAfterAFailureHasMendedIt() {
+    void failureOlderThanCertificateIsIgnored() {
         on(node().ordered(51, "order status: invalid")).passes();
     }
 
     @Test
-    void theSameFailureOfAnotherDayIsNoNews() {
+    void repeatedFailureKeepsFingerprint() {
         on(node().ordered(2, "order 17 failed"))
                 .fails("order 17 failed")
                 .isTheSameAfter(node().ordered(1, "order 18 failed").source());
     }
 
     @Test
-    void whoNeverOrderedAFirstOneGetsNone() {
+    void firstOrderIsNotPlacedAutomatically() {
         on(new CertificateNode().ordersFromAcme())
                 .failsAs(Severity.LOW, "never got one")
                 .refusesToMend("a first order");
     }
 
     @Test
-    void withoutAnAnswerNothingCanBeTold() {
+    void unavailableSystemdIsUnknown() {
         on(node().withoutSystemd()).cannotTell("not been booted with systemd");
     }
 
     @Test
-    void missingPluginFailsAtOnce() {
+    void missingPluginFailsImmediately() {
         on(node().lacking("plugin gone")).fails("the ACME plugin gone does not exist");
     }
 
     @Test
-    void overdueRenewalFailsWithoutAFailedTask() {
+    void overdueRenewalFailsWithoutFailedTask() {
         on(node().custom(Pem.lasting(Duration.ofDays(90), in(29)))).passes();
         on(node().custom(Pem.lasting(Duration.ofDays(90), in(27)))).fails("27 days left, and has not been renewed");
         on(node().custom(Pem.lasting(Duration.ofDays(6), in(5)))).passes();

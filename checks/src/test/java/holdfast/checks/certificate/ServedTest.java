@@ -24,24 +24,24 @@ final class ServedTest {
     }
 
     @Test
-    void theCertificateOnDiskIsServed() {
+    void servingCertificateOnDiskPasses() {
         on(node())
                 .passes("port 8006 serves pve-ssl.pem, issued by O=PVE Cluster Manager CA,")
                 .neverPassesUnread();
     }
 
     @Test
-    void theCustomOneIsServedWhereItsKeyIsThere() {
+    void customCertificateWithKeyIsExpected() {
         on(node().custom(TRUSTED)).passes("port 8006 serves pveproxy-ssl.pem").neverPassesUnread();
     }
 
     @Test
-    void aCustomOneWithoutItsKeyIsNotExpectedToBeServed() {
+    void customCertificateWithoutKeyIsNotExpected() {
         on(node().customWithoutKey(TRUSTED)).passes("port 8006 serves pve-ssl.pem");
     }
 
     @Test
-    void aRenewedOneThatWasNotLoadedFails() {
+    void renewedButNotReloadedCertificateFails() {
         on(node().serves(Pem.node(in(20))))
                 .fails("port 8006 serves an older certificate than pve-ssl.pem: pveproxy was not reloaded")
                 .advising("systemctl reload pveproxy")
@@ -49,7 +49,7 @@ final class ServedTest {
     }
 
     @Test
-    void whoeverHoldsThePortInsteadOfPveproxyIsNamed() {
+    void otherProcessOnPortIsReported() {
         on(node().serves(Pem.node(in(20)))
                         .heldBy("LISTEN 0 511 0.0.0.0:8006 0.0.0.0:* users:((\"nginx\",pid=77,fd=6))"))
                 .fails("port 8006 serves the certificate of nginx, which listens there instead of pveproxy")
@@ -57,13 +57,13 @@ final class ServedTest {
     }
 
     @Test
-    void aServedOneThatIsNoLongerOnDiskFails() {
+    void servedCertificateMissingFromDiskFails() {
         on(node().withoutNode())
                 .fails("port 8006 serves a certificate that is not in pve-ssl.pem: pve-ssl.pem does not exist");
     }
 
     @Test
-    void theOwnAuthorityIsEnoughUnlessThePolicyWantsMore() {
+    void clusterCaSufficesUnlessPolicyRequiresTrust() {
         on(node())
                 .under("certificates: { require_trusted: true }")
                 .fails("port 8006 serves a certificate that is self-signed or issued by the cluster CA");
@@ -73,14 +73,14 @@ final class ServedTest {
     }
 
     @Test
-    void oneThatVouchesForItselfIsNotTrusted() {
+    void selfSignedCertificateIsNotTrusted() {
         on(node().custom(Pem.certificate("CN=pve1", "CN=pve1", in(80))))
                 .under("certificates: { require_trusted: true }")
                 .fails("only the cluster's own CA vouches for");
     }
 
     @Test
-    void whereNoneIsServedNothingCanBeTold() {
+    void noServedCertificateIsUnknown() {
         bench(
                         new Served(),
                         node().source()
@@ -93,7 +93,7 @@ final class ServedTest {
     }
 
     @Test
-    void withoutPmxcfsNothingCanBeTold() {
+    void unmountedPmxcfsIsUnknown() {
         bench(
                         new Served(),
                         new FakeSource()
@@ -103,18 +103,18 @@ final class ServedTest {
     }
 
     @Test
-    void aStaleOneIsMendedByAReloadAlone() {
+    void staleCertificateIsFixedByReload() {
         on(node().serves(Pem.node(in(20))))
                 .mendedBy(steps -> assertThat(steps.changes()).containsExactly(ApiEndpoint.RELOAD));
     }
 
     @Test
-    void aFileThatIsOfNoUseIsNotLoaded() {
+    void unusableCertificateIsNotReloaded() {
         on(node().withoutNode()).refusesToMend("the API would be gone");
     }
 
     @Test
-    void trustIsNotMadeByACommand() {
+    void untrustedCertificateIsNotFixable() {
         on(node()).under("certificates: { require_trusted: true }").refusesToMend("that only you have");
     }
 }

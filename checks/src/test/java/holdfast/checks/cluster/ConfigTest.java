@@ -24,13 +24,16 @@ final class ConfigTest {
     // ------------------------------------------------------------------ pass
 
     @Test
-    void oneVersionEverywherePasses() {
+    void sameVersionEverywherePasses() {
         bench(new Config(), SOUND.source(), SOUND.as(2).source(), SOUND.as(3).source())
                 .passes("version 3 is in use and in both files on every member that was asked")
                 .neverPassesUnread();
     }
 
-    /** What runs is compared with what is written, setting by setting: that must hold for every genuine cluster. */
+    /**
+     * The running configuration is compared with the file setting by setting, which must hold for every recorded
+     * cluster.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -38,19 +41,19 @@ final class ConfigTest {
                 "device-ffsplit", "device-lms", "expected-lowered", "not-quorate", "debian13/quorate",
                 "debian13/two-links", "debian13/device-lms", "debian13/last-man-standing"
             })
-    void whatAGenuineCorosyncRunsWithIsWhatIsWritten(String state) {
+    void recordedRunningConfigurationMatchesFile(String state) {
         bench(new Config(), in(state).source()).passes("is in use and in both files");
     }
 
     @Test
-    void aLineFeedAtTheEndIsNoDifference() {
+    void trailingNewlineIsIgnored() {
         bench(new Config(), SOUND.shared(text -> text + "\n").source()).passes();
     }
 
     // ------------------------------------------------------------------ fail
 
     @Test
-    void aMemberThatRunsWithAnOlderVersionIsNamed() {
+    void memberRunningOlderVersionIsReported() {
         bench(
                         new Config(),
                         SOUND.configured(ConfigTest::newer, ConfigTest::newer).source(),
@@ -66,7 +69,7 @@ final class ConfigTest {
     }
 
     @Test
-    void aNewVersionThatWasNotLoadedIsTold() {
+    void unloadedNewVersionIsReported() {
         bench(
                         new Config(),
                         SOUND.local(ConfigTest::newer).shared(ConfigTest::newer).source())
@@ -75,7 +78,7 @@ final class ConfigTest {
     }
 
     @Test
-    void aStaleLocalFileIsTold() {
+    void staleLocalFileIsReported() {
         bench(
                         new Config(),
                         SOUND.shared(ConfigTest::newer).source(),
@@ -84,7 +87,7 @@ final class ConfigTest {
     }
 
     @Test
-    void filesOfOneVersionThatSayDifferentThingsAreTold() {
+    void differentFilesWithSameVersionAreReported() {
         bench(
                         new Config(),
                         SOUND.shared(text -> text.replace("192.0.2.13", "192.0.2.33"))
@@ -93,7 +96,7 @@ final class ConfigTest {
     }
 
     @Test
-    void anEditWithoutANewVersionIsTold() {
+    void editWithoutVersionIncrementIsReported() {
         bench(
                         new Config(),
                         SOUND.local(text -> text.replaceFirst("quorum_votes: 1", "quorum_votes: 5"))
@@ -104,7 +107,7 @@ final class ConfigTest {
     }
 
     @Test
-    void membersOfDifferentTextsAreTold() {
+    void membersWithDifferentFilesAreReported() {
         bench(
                         new Config(),
                         SOUND.source(),
@@ -117,7 +120,7 @@ final class ConfigTest {
     }
 
     @Test
-    void aFileThatIsGoneIsTold() {
+    void missingFileIsReported() {
         bench(
                         new Config(),
                         SOUND.source()
@@ -131,33 +134,33 @@ final class ConfigTest {
     }
 
     @Test
-    void aDifferenceIsToldThoughAnotherMemberIsSilent() {
+    void unreachableMemberDoesNotHideDifference() {
         bench(new Config(), SOUND.shared(ConfigTest::newer).source(), stopped()).fails("(version 3) differs from");
     }
 
-    // ------------------------------------------------------------------ what cannot be told
+    // ------------------------------------------------------------------ unknown
 
     @Test
-    void aStoppedCorosyncRunsWithNothing() {
+    void stoppedCorosyncIsUnknown() {
         bench(new Config(), SOUND.source(), SOUND.as(2).source(), stopped())
                 .cannotTell("what corosync on pve3 runs with is not known (map: Failed to initialize the cmap API");
     }
 
     @Test
-    void aHungPmxcfsHidesTheSharedFile() {
+    void hungPmxcfsMakesSharedFileUnknown() {
         bench(new Config(), SOUND.source(), hung(SOUND.as(2).source()))
                 .cannotTell("/etc/pve/corosync.conf on pve2 could not be read (the command timed out after 6 s)");
     }
 
     @Test
-    void aSharedFileThatIsNotUnderstoodIsNotAPass() {
+    void invalidSharedFileIsUnknown() {
         bench(new Config(), SOUND.shared(text -> "totem {\n").source())
                 .cannotTell("/etc/pve/corosync.conf: corosync.conf ends inside the section totem");
     }
 
-    /** Removed with pvecm delnode and never switched off: it runs on with the configuration that still lists it. */
+    /** Removed with pvecm delnode but never shut down, the node still runs with a configuration that lists it. */
     @Test
-    void aRemovedMemberThatStillRunsIsNamedAndDoesNotCount() {
+    void removedMemberThatStillRunsIsReportedAndIgnored() {
         UnaryOperator<String> without3 = text -> text.replaceFirst("(?s)  node \\{\\s+name: pve3.*?\\}\n", "")
                 .replaceFirst("config_version: \\d+", "config_version: 9");
         UnaryOperator<String> running = text -> text.replaceAll("(?m)^nodelist\\.node\\.2\\..*\n", "")

@@ -34,7 +34,7 @@ final class EncryptionTest {
     }
 
     @Test
-    void aCipherAndAHashPass() {
+    void cipherAndHashPass() {
         bench(
                         new Encryption(),
                         SOUND.map(secauth("totem.crypto_cipher (str) = aes128\ntotem.crypto_hash (str) = sha512\n"))
@@ -43,7 +43,7 @@ final class EncryptionTest {
     }
 
     @Test
-    void aHungPmxcfsHidesNothing() {
+    void hungPmxcfsDoesNotAffectResult() {
         bench(new Encryption(), hung(SOUND.source())).passes();
     }
 
@@ -57,7 +57,7 @@ final class EncryptionTest {
             no hash     | totem.crypto_cipher (str) = aes256\\n
             udpu        | totem.secauth (str) = on\\ntotem.transport (str) = udpu\\n
             """)
-    void whatRunsOpenFails(String what, String map) {
+    void unencryptedTrafficFails(String what, String map) {
         bench(
                         new Encryption(),
                         SOUND.source(),
@@ -67,7 +67,7 @@ final class EncryptionTest {
     }
 
     @Test
-    void aFileThatWasNotLoadedEncryptsNothing() {
+    void unloadedEncryptionSettingFails() {
         bench(
                         new Encryption(),
                         SOUND.map(secauth("totem.secauth (str) = off\n")).source())
@@ -77,7 +77,7 @@ final class EncryptionTest {
     }
 
     @Test
-    void aFileThatSaysSoIsBelievedOnlyByCorosync() {
+    void runningConfigurationTakesPrecedenceOverFile() {
         bench(
                         new Encryption(),
                         SOUND.local(text -> text.replace("secauth: on", "secauth: off"))
@@ -86,21 +86,21 @@ final class EncryptionTest {
     }
 
     @Test
-    void anOpenMemberIsToldThoughAnotherIsSilent() {
+    void unreachableMemberDoesNotHideUnencryptedMember() {
         bench(new Encryption(), SOUND.map(secauth("")).source(), stopped()).fails("corosync on pve1 does not encrypt");
     }
 
-    // ------------------------------------------------------------------ what cannot be told
+    // ------------------------------------------------------------------ unknown
 
     @Test
-    void aStoppedCorosyncRunsWithNothing() {
+    void stoppedCorosyncIsUnknown() {
         bench(new Encryption(), SOUND.source(), stopped())
                 .cannotTell(
                         "the running corosync configuration could not be read on pve2 (map: Failed to initialize the cmap API");
     }
 
     @Test
-    void aMapWithoutANodeListIsNotBelieved() {
+    void mapWithoutNodeListIsUnknown() {
         bench(new Encryption(), SOUND.map(text -> "totem.secauth (str) = on\n").source())
                 .cannotTell("corosync-cmapctl returned no node list");
     }

@@ -16,7 +16,7 @@ final class LinksTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"quorate", "debian13/quorate"})
-    void oneLinkIsEnoughUnlessThePolicyWantsMore(String state) {
+    void oneLinkPassesByDefault(String state) {
         bench(
                         new Links(),
                         in(state).source(),
@@ -34,7 +34,7 @@ final class LinksTest {
     }
 
     @Test
-    void aLinkToAMemberThatIsDownIsNoFault() {
+    void linkToOfflineMemberIsIgnored() {
         bench(
                         new Links(),
                         in("one-member-down").source(),
@@ -43,7 +43,7 @@ final class LinksTest {
     }
 
     @Test
-    void aHungPmxcfsHidesNothing() {
+    void hungPmxcfsDoesNotAffectResult() {
         bench(new Links(), hung(in("two-links").source())).passes();
     }
 
@@ -51,7 +51,7 @@ final class LinksTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "debian13/"})
-    void aLinkThatIsDownBetweenMembersThatAreThereIsNamedOnce(String release) {
+    void downLinkBetweenOnlineMembersIsReportedOnce(String release) {
         bench(
                         new Links(),
                         in(release + "two-links-one-down").source(),
@@ -65,13 +65,13 @@ final class LinksTest {
     }
 
     @Test
-    void aLinkThatIsDownIsToldThoughAnotherMemberIsSilent() {
+    void unreachableMemberDoesNotHideDownLink() {
         bench(new Links(), in("two-links-one-down").source(), stopped()).fails("link 1 between pve1 and pve3");
     }
 
-    /** It sees itself alone, so none of its links leads to a member that it counts in. */
+    /** The member sees only itself, so none of its links leads to a member that it considers online. */
     @Test
-    void aMemberThatReachesNobodyFails() {
+    void isolatedMemberFails() {
         SomeMember cutOff = in("not-quorate");
         bench(new Links(), cutOff.source())
                 .failsAs(Severity.HIGH, "pve1 reaches no other member over any corosync link")
@@ -91,10 +91,10 @@ final class LinksTest {
                 .fails("the policy requires 3 links per member: pve1 has 2 links");
     }
 
-    // ------------------------------------------------------------------ what cannot be told
+    // ------------------------------------------------------------------ unknown
 
     @Test
-    void linksThatCouldNotBeReadAreNotAPass() {
+    void unreadableLinksAreUnknown() {
         bench(
                         new Links(),
                         in("quorate").source(),
@@ -107,13 +107,13 @@ final class LinksTest {
     }
 
     @Test
-    void aStoppedCorosyncHasNoLinks() {
+    void stoppedCorosyncIsUnknown() {
         bench(new Links(), in("one-member-down").source(), stopped()).cannotTell("pve2 could not be asked");
         bench(new Links(), stopped()).cannotTell("no member could tell");
     }
 
     @Test
-    void aMemberThatIsThereAndNotInTheListIsNotAPass() {
+    void onlineMemberMissingFromLinkListIsUnknown() {
         bench(
                         new Links(),
                         in("quorate")
@@ -123,7 +123,7 @@ final class LinksTest {
     }
 
     @Test
-    void anotherTransportTellsNoLinks() {
+    void otherTransportIsUnknown() {
         bench(
                         new Links(),
                         in("quorate")

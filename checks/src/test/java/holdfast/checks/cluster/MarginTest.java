@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class MarginTest {
 
-    /** Two members as Proxmox VE makes them: without two_node. */
+    /** A two-node cluster as Proxmox VE creates it, without two_node. */
     private static final SomeMember TWO = in("two-node")
             .count(text -> text.replace("Quorum:           1", "Quorum:           2")
                     .replace("2Node Quorate WaitForAll", "Quorate"))
@@ -32,14 +32,14 @@ final class MarginTest {
     // ------------------------------------------------------------------ pass
 
     @Test
-    void threeMembersMayLoseOne() {
+    void threeMembersCanLoseOne() {
         bench(new Margin(), in("quorate").source(), in("quorate").as(2).source())
                 .passes("3 of 3 votes, 2 needed: 1 more may go")
                 .neverPassesUnread();
     }
 
     @Test
-    void twoMembersWithAQdeviceMayLoseOne() {
+    void twoMembersWithQdeviceCanLoseOne() {
         bench(
                         new Margin(),
                         in("device-ffsplit").source(),
@@ -48,13 +48,13 @@ final class MarginTest {
     }
 
     @Test
-    void oneOfTwoIsEnoughWhereTwoNodeSaysSo() {
+    void twoNodeOptionAllowsLosingOne() {
         bench(new Margin(), in("two-node").source(), in("two-node").as(2).source())
                 .passes("2 of 2 votes, 1 needed: 1 more may go");
     }
 
     @Test
-    void thePolicyMayWantNone() {
+    void policyMayRequireNoMargin() {
         bench(new Margin(), TWO.source())
                 .under("cluster: { min_margin: 0 }")
                 .passes("2 of 2 votes, 2 needed: none may go");
@@ -62,14 +62,14 @@ final class MarginTest {
     }
 
     @Test
-    void aHungPmxcfsHidesNothing() {
+    void hungPmxcfsDoesNotAffectResult() {
         bench(new Margin(), hung(in("quorate").source())).passes();
     }
 
     // ------------------------------------------------------------------ fail
 
     @Test
-    void twoMembersHaveNoneToSpare() {
+    void twoMembersHaveNoSpareVotes() {
         bench(new Margin(), TWO.source(), TWO.as(2).source())
                 .failsAs(
                         Severity.MEDIUM,
@@ -80,7 +80,7 @@ final class MarginTest {
     }
 
     @Test
-    void threeMembersOfWhichOneIsDownHaveNoneToSpare() {
+    void threeMembersWithOneDownHaveNoSpareVotes() {
         bench(new Margin(), in("one-member-down").source())
                 .fails(
                         "the cluster is quorate but can lose only 0 votes, and the policy requires 1: 2 of 3 votes, 2 needed")
@@ -88,7 +88,7 @@ final class MarginTest {
     }
 
     @Test
-    void thePolicyMayWantMore() {
+    void policyMayRequireLargerMargin() {
         bench(new Margin(), in("quorate").source())
                 .under("cluster: { min_margin: 2 }")
                 .fails("it may lose only 1 votes, and the policy wants 2");
@@ -98,7 +98,7 @@ final class MarginTest {
     }
 
     @Test
-    void theMostCarefulMembersCountDecides() {
+    void lowestVoteCountDecides() {
         bench(
                         new Margin(),
                         in("device-ffsplit-daemon-stopped-on-2").source(),
@@ -107,7 +107,7 @@ final class MarginTest {
     }
 
     @Test
-    void aMemberThatHasMoreVotesThanMayGoIsAPillar() {
+    void memberWithMoreVotesThanMarginIsSinglePointOfFailure() {
         bench(new Margin(), HEAVY.source(), HEAVY.as(2).source())
                 .failsAs(
                         Severity.MEDIUM,
@@ -117,7 +117,7 @@ final class MarginTest {
 
     /** 4 members and an lms device with 3 votes; two members down: 2 + 3 of 7, and 4 are needed. */
     @Test
-    void aQdeviceThatHoldsItAllUpIsAPillar() {
+    void qdeviceWithMoreVotesThanMarginIsSinglePointOfFailure() {
         bench(
                         new Margin(),
                         in("device-lms")
@@ -130,7 +130,7 @@ final class MarginTest {
     }
 
     @Test
-    void withoutQuorumNothingMayGo() {
+    void clusterWithoutQuorumHasNoSpareVotes() {
         bench(new Margin(), in("not-quorate").source())
                 .fails("the cluster has no quorum, and therefore no spare votes: 1 of 3 votes, 2 needed");
         bench(new Margin(), in("wait-for-all-waiting").source())
@@ -138,16 +138,16 @@ final class MarginTest {
                 .fails("the cluster has no quorum, and therefore no spare votes: 2 of 3 votes, 2 needed");
     }
 
-    // ------------------------------------------------------------------ what cannot be told
+    // ------------------------------------------------------------------ unknown
 
     @Test
-    void aMemberThatCannotBeAskedMayCountLess() {
+    void unreachableMemberMakesResultUnknown() {
         bench(new Margin(), in("quorate").source(), stopped()).cannotTell("pve2 could not be asked");
         bench(new Margin(), stopped()).cannotTell("no member could tell");
     }
 
     @Test
-    void withoutTheRulesNobodyKnowsWhatALossWouldLeave() {
+    void unreadableRunningConfigurationIsUnknown() {
         bench(new Margin(), in("quorate").source().silent("cluster.corosync", "the probe returned no result"))
                 .cannotTell(
                         "the running corosync configuration could not be read on pve1 (the probe returned no result)");

@@ -17,7 +17,7 @@ final class MemberLoginTest {
     private static final String CHANGED =
             "@@@@@@\nWARNING: REMOTE HOST IDENTIFICATION HAS CHANGED!\nHost key verification failed.";
 
-    /** A member that gets in on each of the others, unless ssh says something there. */
+    /** Returns a member whose login to each peer succeeds, unless the map has an ssh error for that peer. */
     private static FakeSource member(String name, Map<String, String> others) {
         return member(name, others, 0, 0);
     }
@@ -44,14 +44,14 @@ final class MemberLoginTest {
     }
 
     @Test
-    void whereAllGetInItPasses() {
+    void successfulLoginsPass() {
         bench(new MemberLogin(), member("pve1", Map.of("pve2", "")), member("pve2", Map.of("pve1", "")))
                 .passes("all 2 SSH logins between members succeeded")
                 .neverPassesUnread();
     }
 
     @Test
-    void aMemberWithANewHostKeyIsPublishedAnew() {
+    void changedHostKeyIsRepublished() {
         bench(
                         new MemberLogin(),
                         member("pve1", Map.of("pve2", "", "pve3", CHANGED)),
@@ -63,16 +63,16 @@ final class MemberLoginTest {
                 .mendedBy(steps -> assertThat(steps.member()).contains("pve3"));
     }
 
-    /** "pvecm updatecerts" would take the file's place, and what only it holds could be lost on the way back. */
+    /** "pvecm updatecerts" would replace the file, and keys that exist only there could be lost in a rollback. */
     @Test
-    void aListOfKeysThatIsNoLinkNeedsAPerson() {
+    void unlinkedAuthorizedKeysRequireManualFix() {
         bench(new MemberLogin(), member("pve1", Map.of("pve2", DENIED)), member("pve2", Map.of("pve1", ""), 0, 0, 1))
                 .fails("root of pve1 cannot log in to pve2")
                 .refusesToMend("/root/.ssh/authorized_keys of pve2 is a file of its own");
     }
 
     @Test
-    void aMemberWhoseRootNobodyKnowsIsLetInAgain() {
+    void missingRootKeyIsRepublished() {
         bench(
                         new MemberLogin(),
                         member("pve1", Map.of("pve2", DENIED, "pve3", DENIED), 1, 0),
@@ -83,7 +83,7 @@ final class MemberLoginTest {
     }
 
     @Test
-    void withKnownKeysSomethingElseKeepsThemOut() {
+    void fixIsRefusedIfKeysAreNotTheOnlyCause() {
         bench(new MemberLogin(), member("pve1", Map.of("pve2", DENIED)), member("pve2", Map.of("pve1", "")))
                 .fails("root of pve1 cannot log in to pve2")
                 .refusesToMend("something else keeps them out")
@@ -98,7 +98,7 @@ final class MemberLoginTest {
     }
 
     @Test
-    void whoDoesNotAnswerIsNoPass() {
+    void unreachableMemberMakesResultUnknown() {
         bench(
                         new MemberLogin(),
                         member("pve1", Map.of("pve2", "")),
@@ -107,7 +107,7 @@ final class MemberLoginTest {
     }
 
     @Test
-    void whereNobodyElseIsOnlineThereIsNothingToTry() {
+    void onlyOnlineMemberIsSkipped() {
         bench(new MemberLogin(), member("pve1", Map.of())).skips("no other member is online");
     }
 
@@ -124,7 +124,7 @@ final class MemberLoginTest {
     }
 
     @Test
-    void failedReturnLoginOverridesThePeersCachedSuccess() {
+    void failedReturnLoginOverridesCachedSuccessOfPeer() {
         bench(
                         new MemberLogin(),
                         member("pve1", Map.of("pve3", "")),
@@ -135,7 +135,7 @@ final class MemberLoginTest {
     }
 
     @Test
-    void memberOutsideTheInventoryIsTested() {
+    void memberOutsideInventoryIsTested() {
         bench(new MemberLogin(), pve3(section("login pve4", "") + section("return pve4", DENIED, 255)))
                 .fails("root of pve4 cannot log in to pve3");
     }
@@ -147,7 +147,7 @@ final class MemberLoginTest {
     }
 
     @Test
-    void passSaysWhenNotEveryPairWasTried() {
+    void passReportsUntestedPairs() {
         bench(new MemberLogin(), member("pve1", Map.of("pve2", "", "pve3", ""))).passes("2 of the 6 logins");
     }
 }

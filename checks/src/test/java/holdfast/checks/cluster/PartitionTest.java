@@ -21,7 +21,7 @@ final class PartitionTest {
         return in("one-member-down").as(id).source();
     }
 
-    /** pve3, alone in a ring of its own. */
+    /** Returns pve3, isolated in its own ring. */
     private static FakeSource cutOff() {
         return in("not-quorate")
                 .count(text -> text.replace("Node ID:          1", "Node ID:          3")
@@ -34,7 +34,7 @@ final class PartitionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "debian13/"})
-    void membersThatSeeTheSamePass(String release) {
+    void membersWithSameViewPass(String release) {
         bench(
                         new Partition(),
                         in(release + "quorate").source(),
@@ -45,17 +45,17 @@ final class PartitionTest {
     }
 
     @Test
-    void aMemberThatIsSeenByTheOthersNeedNotBeAsked() {
+    void memberSeenByOthersNeedNotBeQueried() {
         bench(new Partition(), quorate(1), quorate(2)).passes("pve1, pve2 see the same 3 members");
     }
 
     @Test
-    void aHungPmxcfsHidesNothing() {
+    void hungPmxcfsDoesNotAffectResult() {
         bench(new Partition(), hung(quorate(1)), quorate(2), quorate(3)).passes("see the same 3 members");
     }
 
     @Test
-    void theOnlyMemberIsItsCluster() {
+    void singleMemberClusterPasses() {
         bench(
                         new Partition(),
                         in("not-quorate")
@@ -68,7 +68,7 @@ final class PartitionTest {
     // ------------------------------------------------------------------ fail
 
     @Test
-    void aMemberThatIsCutOffIsAPartitionOfItsOwn() {
+    void isolatedMemberIsSeparatePartition() {
         bench(new Partition(), twoOfThree(1), twoOfThree(2), cutOff())
                 .failsAs(
                         Severity.CRITICAL,
@@ -80,7 +80,7 @@ final class PartitionTest {
     }
 
     @Test
-    void twoHalvesAreTold() {
+    void twoHalvesAreReported() {
         FakeSource other = in("two-node")
                 .as(2)
                 .count(text -> text.replace("Ring ID:          1.9", "Ring ID:          2.d")
@@ -93,7 +93,7 @@ final class PartitionTest {
     }
 
     @Test
-    void theSameMembersInDifferentRingsAreNotOneCluster() {
+    void sameMembersInDifferentRingsFail() {
         bench(
                         new Partition(),
                         quorate(1),
@@ -105,30 +105,30 @@ final class PartitionTest {
     }
 
     @Test
-    void aSplitIsToldThoughAnotherMemberIsSilent() {
+    void unreachableMemberDoesNotHideSplit() {
         bench(new Partition(), twoOfThree(1), stopped(), cutOff()).fails("pve3 sees pve3");
     }
 
-    // ------------------------------------------------------------------ what cannot be told
+    // ------------------------------------------------------------------ unknown
 
     @Test
-    void aStoppedCorosyncIsNoView() {
+    void stoppedCorosyncIsUnknown() {
         bench(new Partition(), twoOfThree(1), twoOfThree(2), stopped())
                 .cannotTell("pve3 could not be queried (corosync does not answer: Cannot initialize CMAP service)");
     }
 
     @Test
-    void oneOfThreeIsNotTheCluster() {
+    void oneOfThreeViewsIsUnknown() {
         bench(new Partition(), quorate(1), stopped(), stopped()).cannotTell("pve2 could not be asked");
     }
 
     @Test
-    void nobodyToldAnything() {
+    void noReadableMemberIsUnknown() {
         bench(new Partition(), stopped()).cannotTell("no member could tell: pve1: corosync does not answer");
     }
 
     @Test
-    void aMemberThatNobodySeesMayLiveOnAlone() {
+    void invisibleMemberMayBeSeparatePartition() {
         bench(new Partition(), twoOfThree(1), twoOfThree(2))
                 .cannotTell(
                         "pve3 is not visible to the other members and could not be queried: either down or in a separate partition");
@@ -136,7 +136,7 @@ final class PartitionTest {
     }
 
     @Test
-    void withoutACorosyncConfNobodyKnowsWhoIsMissing() {
+    void missingCorosyncConfIsUnknown() {
         bench(
                         new Partition(),
                         quorate(1)
@@ -145,7 +145,7 @@ final class PartitionTest {
     }
 
     @Test
-    void oneViewCannotBeCompared() {
+    void singleScannedMemberIsSkipped() {
         bench(new Partition(), quorate(1)).skips("only one member of this cluster was scanned");
     }
 }

@@ -48,7 +48,7 @@ final class QuorumTest {
 
     @ParameterizedTest
     @CsvSource({"quorate", "quorate-pve9"})
-    void aGenuineClusterPasses(String state) {
+    void recordedQuorateClusterPasses(String state) {
         bench(
                         new Quorum(),
                         member(
@@ -60,13 +60,13 @@ final class QuorumTest {
     }
 
     @Test
-    void everyMemberIsAsked() {
+    void everyMemberIsQueried() {
         bench(new Quorum(), quorate(), quorate(), quorate())
                 .passes("quorate, 3 of 3 votes")
                 .neverPassesUnread();
     }
 
-    /** proxmox.md 3.1: the extra column, the extra row of node id 0, and addresses for names. */
+    /** proxmox.md 3.1: an extra column, an extra row with node ID 0, and addresses instead of names. */
     private static final String WITH_DEVICE = COUNT.replace("Nodes:            3", "Nodes:            2")
             .replace("Flags:            Quorate ", "Flags:            Quorate Qdevice ")
             .replaceFirst("(?s)    Nodeid      Votes Name.*", """
@@ -77,7 +77,7 @@ final class QuorumTest {
                     """);
 
     @Test
-    void aQdevicesVoteCounts() {
+    void qdeviceVoteCounts() {
         bench(
                         new Quorum(),
                         member(
@@ -90,9 +90,9 @@ final class QuorumTest {
                 .passes("quorate, 3 of 3 votes, 2 needed, QDevice included");
     }
 
-    /** What is told by other checks is not told twice: what is missing, lowered, split, or without a vote to spare. */
+    /** Other checks report missing votes, lowered expected votes, partitions and a missing margin. */
     @Test
-    void aQuorumThatMayBeGoneSoonIsAQuorum() {
+    void fragileQuorumPasses() {
         for (String state :
                 List.of("one-member-down", "expected-lowered", "two-node", "device-ffsplit-qnetd-stopped")) {
             bench(new Quorum(), SomeMember.in(state).source()).passes("quorate, ");
@@ -101,7 +101,7 @@ final class QuorumTest {
     }
 
     @Test
-    void thePolicyMayNotAskForIt() {
+    void policyMayNotRequireQuorum() {
         bench(new Quorum(), quorate())
                 .under("cluster: { require_quorum: false }")
                 .skips("the policy does not ask");
@@ -110,7 +110,7 @@ final class QuorumTest {
     // ------------------------------------------------------------------ fail
 
     @Test
-    void aGenuineMinorityFails() {
+    void recordedMinorityFails() {
         bench(
                         new Quorum(),
                         member(
@@ -127,7 +127,7 @@ final class QuorumTest {
     }
 
     @Test
-    void aMinorityOfProxmox9Fails() {
+    void recordedMinorityOnProxmox9Fails() {
         bench(
                         new Quorum(),
                         member(
@@ -139,7 +139,7 @@ final class QuorumTest {
     }
 
     @Test
-    void oneMemberOutsideOfThePartitionIsNamed() {
+    void memberOutsideQuoratePartitionIsReported() {
         bench(
                         new Quorum(),
                         quorate(),
@@ -153,19 +153,19 @@ final class QuorumTest {
     }
 
     @Test
-    void enoughVotesAreNoQuorumWhileWaitForAllWaits() {
+    void enoughVotesFailWhileWaitForAllIsPending() {
         bench(new Quorum(), SomeMember.in("wait-for-all-waiting").source())
                 .fails("2 of 3 votes are present where 2 are needed, and wait_for_all wants to see every member once");
     }
 
     @Test
-    void pmxcfsThatDoesNotAgreeFails() {
+    void pmxcfsWithoutQuorumFails() {
         bench(new Quorum(), member(0, COUNT, Transcripts.read("corosync-stopped/members.stdout"), conf(3, "")))
                 .fails("corosync is quorate, but pmxcfs on pve1 does not say so")
                 .refusesToMend("only pmxcfs on pve1 has to see them");
     }
 
-    // ------------------------------------------------------------------ what cannot be told
+    // ------------------------------------------------------------------ unknown
 
     private static FakeSource corosyncStopped() {
         return quorate()
@@ -173,9 +173,9 @@ final class QuorumTest {
                 .answers("cluster.members", Transcripts.read("corosync-stopped/members.stdout"));
     }
 
-    /** The node answered, and its own pmxcfs says that there is no quorum. */
+    /** The node responded, and its own pmxcfs reports no quorum. */
     @Test
-    void aMemberWhoseCorosyncIsStoppedHasNoQuorum() {
+    void memberWithStoppedCorosyncHasNoQuorum() {
         bench(new Quorum(), corosyncStopped())
                 .failsAs(
                         Severity.CRITICAL,
@@ -185,7 +185,7 @@ final class QuorumTest {
     }
 
     @Test
-    void aCorosyncThatDoesNotAnswerIsNotTakenForAStoppedOne() {
+    void unresponsiveCorosyncIsNotTreatedAsStopped() {
         FakeSource mute = quorate()
                 .fails("cluster.quorum", 1, "Cannot initialize QUORUM service")
                 .answers("cluster.members", Transcripts.read("corosync-stopped/members.stdout"));
@@ -199,13 +199,13 @@ final class QuorumTest {
     }
 
     @Test
-    void aMemberWithoutQuorumIsToldThoughOthersAreSilent() {
+    void unreachableMembersDoNotHideLostQuorum() {
         bench(new Quorum(), corosyncStopped(), SomeMember.in("not-quorate").source())
                 .fails("the cluster has no quorum: 1 of 3 votes are present");
     }
 
     @Test
-    void aStoppedPmxcfsIsNotAPass() {
+    void stoppedPmxcfsIsUnknown() {
         bench(
                         new Quorum(),
                         quorate().fails("cluster.members", 1, Transcripts.read("pmxcfs-stopped/cat-members.stderr")))
@@ -214,25 +214,25 @@ final class QuorumTest {
     }
 
     @Test
-    void aHungPmxcfsIsNotAPass() {
+    void hungPmxcfsIsUnknown() {
         bench(new Quorum(), quorate().silent("cluster.members", "the command timed out after 6 s"))
                 .cannotTell("pmxcfs on pve1 could not be asked: the command timed out after 6 s");
     }
 
     @Test
-    void anExitStatusThatContradictsTheTextIsNotAPass() {
+    void exitStatusContradictingOutputIsUnknown() {
         bench(new Quorum(), member(2, COUNT, MEMBERS, conf(3, "")))
                 .cannotTell("corosync-quorumtool reported Quorate: Yes but exited with status 2");
     }
 
     @Test
-    void aBrokenConfigurationIsNotAPassAndNoException() {
+    void invalidConfigurationIsUnknown() {
         bench(new Quorum(), member(0, COUNT, MEMBERS, "totem {\n  version: 2\n"))
                 .cannotTell("corosync.conf ends inside the section totem");
     }
 
     @Test
-    void aNodeWithoutAConfigurationOfItsOwnIsJudgedByItsCount() {
+    void nodeWithoutLocalConfigurationIsEvaluatedByVotes() {
         bench(
                         new Quorum(),
                         quorate()

@@ -11,19 +11,19 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * What a member of a genuine cluster says in a recorded state, as pve1 or as one of the others, with changes.
+ * The output of a member of a real cluster in a recorded state, optionally modified or presented as another member.
  *
- * @param id its node id; its name is {@code pve} and the id
- * @param count what corosync-quorumtool prints
- * @param map what corosync-cmapctl prints
- * @param links what corosync-cfgtool prints
- * @param local its {@code /etc/corosync/corosync.conf}
- * @param shared {@code /etc/pve/corosync.conf} as it shows it
- * @param members what {@code /etc/pve/.members} says of quorum
+ * @param id the node ID; the name is {@code pve} followed by the ID
+ * @param count the output of corosync-quorumtool
+ * @param map the output of corosync-cmapctl
+ * @param links the output of corosync-cfgtool
+ * @param local {@code /etc/corosync/corosync.conf}
+ * @param shared {@code /etc/pve/corosync.conf} on this member
+ * @param members whether {@code /etc/pve/.members} reports quorum
  */
 record SomeMember(int id, String count, String map, String links, String local, String shared, boolean members) {
 
-    /** The member that was recorded. */
+    /** Returns the member on which the state was recorded. */
     static SomeMember in(String state) {
         String count = Transcripts.corosync(state + "/corosync-quorumtool-s.txt");
         String conf = Transcripts.corosync(state + "/corosync.conf");
@@ -37,7 +37,7 @@ record SomeMember(int id, String count, String map, String links, String local, 
                 count.contains("Quorate:          Yes"));
     }
 
-    /** Another member that sees the same. */
+    /** Returns another member with the same view. */
     SomeMember as(int other) {
         return new SomeMember(
                 other,
@@ -58,7 +58,7 @@ record SomeMember(int id, String count, String map, String links, String local, 
         return new SomeMember(id, changed(count, change), map, links, local, shared, members);
     }
 
-    /** The running configuration. */
+    /** Modifies the running configuration. */
     SomeMember map(UnaryOperator<String> change) {
         return new SomeMember(id, count, changed(map, change), links, local, shared, members);
     }
@@ -75,7 +75,7 @@ record SomeMember(int id, String count, String map, String links, String local, 
         return new SomeMember(id, count, map, links, local, changed(shared, change), members);
     }
 
-    /** All three of the configuration. */
+    /** Modifies both files and the running configuration. */
     SomeMember configured(UnaryOperator<String> inFiles, UnaryOperator<String> inMap) {
         return local(inFiles).shared(inFiles).map(inMap);
     }
@@ -84,7 +84,7 @@ record SomeMember(int id, String count, String map, String links, String local, 
         return new SomeMember(id, count, map, links, local, shared, false);
     }
 
-    /** A change that changes nothing would make a test say nothing. */
+    /** Rejects a change without effect, which would make a test meaningless. */
     private static String changed(String text, UnaryOperator<String> change) {
         String other = change.apply(text);
         if (other.equals(text)) {
@@ -120,7 +120,7 @@ record SomeMember(int id, String count, String map, String links, String local, 
                 .formatted(id, nodes, members ? 1 : 0, list);
     }
 
-    /** It was reached, and its corosync does not run. */
+    /** Returns a reachable member whose corosync is stopped. */
     static FakeSource stopped() {
         return in("quorate")
                 .as(3)
@@ -133,7 +133,7 @@ record SomeMember(int id, String count, String map, String links, String local, 
                                 + finished());
     }
 
-    /** {@code /etc/pve} hangs there. */
+    /** Makes {@code /etc/pve} hang on the member. */
     static FakeSource hung(FakeSource source) {
         return source.silent("cluster.members", "the command timed out after 6 s")
                 .silent("cluster.files", "the command timed out after 6 s");

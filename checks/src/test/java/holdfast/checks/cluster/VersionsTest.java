@@ -23,14 +23,14 @@ final class VersionsTest {
     }
 
     @Test
-    void oneSeriesOfQemuPasses() {
+    void sameQemuSeriesPasses() {
         bench(new Versions(), with("8.4.9", "9.2.0-5"), with("8.4.21", "9.2.0-7"))
                 .passes("all 2 members have QEMU 9.2")
                 .neverPassesUnread();
     }
 
     @Test
-    void whoIsBehindIsNamed() {
+    void memberWithOlderQemuIsReported() {
         bench(new Versions(), with("8.4.21", "9.2.0-7"), with("9.0.3", "10.0.2-4"), with("9.0.3", "10.0.2-4"))
                 .failsAs(Severity.LOW, "started by QEMU 10.0 on pve2, pve3 cannot move to pve1 (9.2) while it runs")
                 .showing("pve1: Proxmox VE 8.4.21, QEMU 9.2.0-7, qemu-server 8.4.4, kernel 6.8.12-11-pve")
@@ -38,7 +38,7 @@ final class VersionsTest {
     }
 
     @Test
-    void aMemberThatSaysNothingMayBeBehind() {
+    void unreachableMemberIsUnknownButHidesNoFailure() {
         bench(
                         new Versions(),
                         with("8.4.21", "9.2.0-7"),
@@ -55,7 +55,7 @@ final class VersionsTest {
     }
 
     @Test
-    void oneMemberAloneIsNotCompared() {
+    void singleMemberIsSkipped() {
         bench(new Versions(), with("8.4.21", "9.2.0-7")).skips("nothing to compare");
     }
 }

@@ -29,7 +29,7 @@ final class VotesTest {
     }
 
     @Test
-    void theQdevicesVotesAreAmongThem() {
+    void qdeviceVotesAreIncluded() {
         bench(
                         new Votes(),
                         in("device-ffsplit").source(),
@@ -41,14 +41,14 @@ final class VotesTest {
     }
 
     @Test
-    void aHungPmxcfsHidesNothing() {
+    void hungPmxcfsDoesNotAffectResult() {
         bench(new Votes(), hung(in("quorate").source())).passes("3 of 3 votes are present");
     }
 
-    // ------------------------------------------------------------------ votes that are missing
+    // ------------------------------------------------------------------ missing votes
 
     @Test
-    void aMemberThatIsDownIsNamed() {
+    void offlineMemberIsReported() {
         bench(
                         new Votes(),
                         in("one-member-down").source(),
@@ -60,13 +60,13 @@ final class VotesTest {
     }
 
     @Test
-    void aMinorityMissesTheOthers() {
+    void minorityReportsMissingMembers() {
         bench(new Votes(), in("not-quorate").source())
                 .failsAs(Severity.HIGH, "only 1 of 3 votes are present: pve2, pve3 are missing");
     }
 
     @Test
-    void missingVotesAreToldThoughTheMissingMemberIsSilent() {
+    void unreachableMemberDoesNotHideMissingVotes() {
         bench(
                         new Votes(),
                         in("one-member-down").source(),
@@ -76,7 +76,7 @@ final class VotesTest {
     }
 
     @Test
-    void aQdeviceThatOnlySomeMembersCountIsMissingOnTheOthers() {
+    void qdeviceMissingOnSomeMembersFails() {
         bench(
                         new Votes(),
                         in("device-ffsplit-daemon-stopped-on-2").source(),
@@ -94,7 +94,7 @@ final class VotesTest {
     }
 
     @Test
-    void aQdeviceThatNobodyCountsIsMissing() {
+    void qdeviceMissingOnAllMembersFails() {
         bench(new Votes(), in("device-ffsplit-daemon-not-started").source())
                 .fails("only 2 of 3 votes are present: the QDevice's vote is not counted on pve1");
         bench(new Votes(), in("device-lms-qnetd-stopped").source())
@@ -103,7 +103,7 @@ final class VotesTest {
     }
 
     @Test
-    void aMemberWithFewerVotesThanConfiguredIsTold() {
+    void memberWithFewerVotesThanConfiguredFails() {
         bench(
                         new Votes(),
                         in("quorate")
@@ -114,7 +114,7 @@ final class VotesTest {
     }
 
     @Test
-    void moreExpectedThanConfiguredAreMissingToo() {
+    void expectedVotesAboveConfiguredCountAsMissing() {
         bench(
                         new Votes(),
                         in("quorate")
@@ -123,11 +123,11 @@ final class VotesTest {
                 .fails("only 3 of 4 votes are present");
     }
 
-    // ------------------------------------------------------------------ fewer expected
+    // ------------------------------------------------------------------ lowered expected votes
 
     @ParameterizedTest
     @CsvSource({"expected-lowered", "debian13/expected-lowered"})
-    void aQuorumThatSomebodyForcedIsCritical(String state) {
+    void forcedQuorumIsCritical(String state) {
         bench(new Votes(), in(state).source())
                 .failsAs(
                         Severity.CRITICAL,
@@ -137,21 +137,24 @@ final class VotesTest {
     }
 
     @Test
-    void itStaysCriticalWhenTheMemberItselfHasAllThatItExpects() {
+    void forcedQuorumOnOneMemberIsCritical() {
         bench(new Votes(), in("quorate").source(), in("expected-lowered").source())
                 .failsAs(Severity.CRITICAL, "corosync on pve2 expects 1 votes where 3 are configured");
     }
 
     @Test
-    void whatLastManStandingLoweredNobodyLowered() {
+    void lastManStandingIsNotForcedQuorum() {
         bench(new Votes(), in("last-man-standing-after-a-loss").source())
                 .failsAs(Severity.HIGH, "only 3 of 4 votes are present: pve4 is missing");
         bench(new Votes(), in("last-man-standing").source()).passes("4 of 4 votes are present");
     }
 
-    /** After a start corosync expects the members' votes alone, until the QDevice's have been there with all of them. */
+    /**
+     * After a start, corosync expects only the members' votes until the QDevice and all members have been present
+     * together.
+     */
     @Test
-    void aMemberThatStartedWithoutTheOtherLoweredNothing() {
+    void memberStartedAloneIsNotForcedQuorum() {
         bench(
                         new Votes(),
                         in("device-ffsplit")
@@ -164,22 +167,22 @@ final class VotesTest {
                 .failsAs(Severity.HIGH, "only 2 of 3 votes are present: pve2 is missing");
     }
 
-    // ------------------------------------------------------------------ what cannot be told
+    // ------------------------------------------------------------------ unknown
 
     @Test
-    void aStoppedCorosyncIsNoCount() {
+    void stoppedCorosyncIsUnknown() {
         bench(new Votes(), in("quorate").source(), stopped())
                 .cannotTell("pve2 could not be queried (corosync does not answer: Cannot initialize CMAP service)");
         bench(new Votes(), stopped()).cannotTell("no member could tell");
     }
 
     @Test
-    void oneOfThreeIsNotTheCluster() {
+    void oneOfThreeViewsIsUnknown() {
         bench(new Votes(), in("quorate").source(), stopped(), stopped()).cannotTell("pve2 could not be asked");
     }
 
     @Test
-    void withoutTheRunningConfigurationNobodyKnowsWhatIsConfigured() {
+    void unreadableRunningConfigurationIsUnknown() {
         bench(
                         new Votes(),
                         in("quorate")

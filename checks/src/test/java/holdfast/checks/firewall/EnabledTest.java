@@ -32,7 +32,7 @@ final class EnabledTest {
 
     private static final long NOW = 1_795_400_000L;
 
-    /** The rules of a genuine node that is switched on, as the probe filters them. */
+    /** The rules of a real node with the firewall enabled, filtered as by the probe. */
     private static final String RULES = filtered(Transcripts.read("firewall-on/iptables-save.stdout"));
 
     private static final String SSHD = "tcp LISTEN 0 128 0.0.0.0:22 0.0.0.0:* users:((\"sshd\",pid=7,fd=3))\n";
@@ -68,7 +68,7 @@ final class EnabledTest {
     private String members = "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n";
     private String around = around("198.51.100.7 50122 10.1.0.11 22", SSHD);
 
-    /** What is read for a fix: who calls, what waits, where the routes lead. */
+    /** Returns the data that a fix needs: the SSH connection, the listening sockets and the routes. */
     private static String around(String connection, String sockets) {
         return section("connection", connection)
                 + section("sockets", sockets + "tcp LISTEN 0 4096 *:8006 *:* users:((\"pveproxy\",pid=9,fd=6))\n")
@@ -89,7 +89,7 @@ final class EnabledTest {
                         + rules);
     }
 
-    /** The names that the groups of a pattern find. */
+    /** Returns the names that the groups of a pattern capture. */
     private static Stream<String> chains(String text, String pattern) {
         return Pattern.compile(pattern)
                 .matcher(text)
@@ -141,59 +141,59 @@ final class EnabledTest {
     // ------------------------------------------------------------------ pass
 
     @Test
-    void aFirewallThatIsOnAndLoadedPasses() {
+    void enabledAndLoadedFirewallPasses() {
         node().passes(
                         "the firewall is enabled for the datacenter and this node, iptables rules are loaded, and the input policy is DROP")
                 .neverPassesUnread();
     }
 
     @Test
-    void aNodeWithoutIpv6NeedsNoRulesForIt() {
+    void nodeWithoutIpv6NeedsNoIpv6Rules() {
         ipv6 = "";
         addresses = "2: vmbr0    inet6 fe80::11/64 scope link \\       valid_lft forever";
         node().passes();
     }
 
     @Test
-    void dropIsTheDefaultPolicy() {
+    void defaultPolicyIsDrop() {
         cluster("enable: 1");
         node().passes("input policy DROP");
     }
 
     @Test
-    void rejectKeepsOutAsWellAsDrop() {
+    void rejectPolicyPasses() {
         cluster("enable: 1\npolicy_in: REJECT");
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -g PVEFW-reject"));
         node().passes("input policy REJECT");
     }
 
     @Test
-    void upperAndLowerCaseAndCommentsAreReadAsProxmoxDoes() {
+    void caseAndCommentsAreParsedAsProxmoxDoes() {
         cluster = section("cluster.fw", "# ours\n[options]\n\n  enable: 1  \n# enable: 0\n");
         node().passes();
     }
 
     @Test
-    void rulesOfOthersBehindTheHookDoNotMatter() {
+    void thirdPartyRulesAfterHookAreIgnored() {
         ipv4 = table("iptables", RULES + "-A INPUT -j ACCEPT\n");
         node().passes();
     }
 
     @Test
-    void aRuleBeforeTheHookThatLetsAllOfTcpInIsABypass() {
+    void ruleBeforeHookAcceptingAllTcpIsBypass() {
         ipv4 = table("iptables", "-A INPUT -p tcp -j ACCEPT\n" + RULES);
         node().fails(
                         "a rule before the Proxmox VE chains accepts traffic from any address (IPv4): -A INPUT -p tcp -j ACCEPT");
     }
 
     @Test
-    void aChainWhoseEndIsNotUnderstoodIsNotAPass() {
+    void unrecognizedLastRuleIsUnknown() {
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ELSEWHERE"));
         node().cannotTell("the last rule of PVEFW-HOST-IN is not understood");
     }
 
     @Test
-    void narrowRulesBeforeTheHookAreTheOperatorsOwn() {
+    void narrowRulesBeforeHookPass() {
         ipv4 = table(
                 "iptables",
                 "-A INPUT -i virbr0 -p udp -m udp --dport 53 -j ACCEPT\n-A INPUT -s 192.0.2.0/24 -j ACCEPT\n" + RULES);
@@ -201,81 +201,81 @@ final class EnabledTest {
     }
 
     @Test
-    void thePolicyMayNotAskForIt() {
+    void policyMayNotRequireFirewall() {
         cluster = absent("cluster.fw");
         node().under("firewall: { enabled: false }").passes("the policy does not require the firewall");
     }
 
-    // ------------------------------------------------------------------ switched off
+    // ------------------------------------------------------------------ disabled
 
     @Test
-    void withoutAFileItIsOff() {
+    void missingClusterFwMeansDisabled() {
         cluster = absent("cluster.fw");
         node().fails("the firewall is disabled for the datacenter: cluster.fw does not exist")
                 .advising("--enable 2");
     }
 
     @Test
-    void yesMeansNothingAndTheIgnoredLineIsNamed() {
+    void enableYesIsInvalidAndLineIsReported() {
         cluster("enable: yes");
         node().fails("Proxmox VE ignores an invalid value in cluster.fw (line 2: enable: yes): use 0 or 1");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"enable: 0", "enabled: 1", "enable 1", "# enable: 1", "policy_in: DROP"})
-    void whatDoesNotSwitchItOnLeavesItOff(String option) {
+    void otherOptionsLeaveFirewallDisabled(String option) {
         cluster(option);
         node().fails("the firewall is off for the whole datacenter");
     }
 
     @Test
-    void enableOutsideOfTheOptionsMeansNothing() {
+    void enableOutsideOptionsIsIgnored() {
         cluster = section("cluster.fw", "enable: 1\n[RULES]\nenable: 1\n");
         node().fails("cluster.fw does not set enable: 1");
     }
 
     @Test
-    void aTrialIsNotTheRealThing() {
+    void runningTrialFails() {
         cluster("enable: " + (NOW - 20));
         node().fails("the firewall is enabled only for a trial, which ends in 40 seconds");
     }
 
     @Test
-    void aTrialThatEndedIsOff() {
+    void endedTrialMeansDisabled() {
         cluster("enable: " + (NOW - 100));
         node().fails("the firewall is disabled: its trial ended 40 seconds ago");
     }
 
     @Test
-    void aNodeMaySwitchItselfOff() {
+    void firewallDisabledInHostFwFails() {
         host("enable: 0");
         node().fails("the firewall is disabled on this node: host.fw sets enable: 0");
     }
 
-    // ------------------------------------------------------------------ switched on, and not in force
+    // ------------------------------------------------------------------ enabled but not effective
 
     @Test
-    void aStoppedServiceHasNoRulesInForce() {
+    void stoppedServiceFails() {
         pveFirewall = "inactive";
         node().fails("the firewall is enabled, but pve-firewall is inactive, so no rules are active")
                 .advising("systemctl enable --now pve-firewall");
     }
 
     @Test
-    void aMissingHookFails() {
+    void missingHookFails() {
         ipv4 = table("iptables", "");
         node().fails("the firewall is enabled, but its IPv4 rules are not loaded (INPUT does not jump to PVEFW-INPUT)");
     }
 
     @Test
-    void aHostChainThatIsNotReachedFails() {
-        // What a genuine node has while host.fw says enable: 0.
+    void unreachedHostChainFails() {
+        // Recorded on a real node with enable: 0 in host.fw.
         ipv4 = table("iptables", filtered(Transcripts.read("firewall-misc/hostfw-enable0-iptables.stdout")));
         node().fails("PVEFW-HOST-IN is not reached");
     }
 
     @Test
-    void aRuleBeforeTheHookThatLetsAllInFails() {
+    void ruleBeforeHookAcceptingEverythingFails() {
         ipv4 = table("iptables", "-A INPUT -j ACCEPT\n" + RULES);
         node().fails("a rule before the Proxmox VE chains accepts traffic from any address (IPv4): -A INPUT -j ACCEPT");
     }
@@ -294,7 +294,7 @@ final class EnabledTest {
                 "-A INPUT ! -s 192.0.2.0/24 -p tcp -j ACCEPT",
                 "-A INPUT -j custom\n-A custom -s 192.0.2.1/32 -j DROP\n-A custom -p tcp -m tcp --dport 22 -j ACCEPT",
             })
-    void aRuleBeforeTheHookThatOpensWhatAdministratorsUseFails(String rules) {
+    void ruleBeforeHookOpeningManagementPortsFails(String rules) {
         ipv4 = table("iptables", rules + "\n" + RULES);
         node().fails("a rule before Proxmox's own lets everybody in (IPv4)")
                 .refusesToMend("a rule that is not Proxmox's");
@@ -312,7 +312,7 @@ final class EnabledTest {
                 "-A INPUT -p tcp -m multiport --dports 22 -j f2b-sshd\n-A f2b-sshd -s 203.0.113.9/32 -j REJECT --reject-with icmp-port-unreachable\n-A f2b-sshd -j RETURN",
                 "-A INPUT -j quiet\n-A quiet -j RETURN\n-A quiet -j ACCEPT",
             })
-    void aRuleBeforeTheHookThatIsForSomebodyPasses(String rules) {
+    void restrictedRuleBeforeHookPasses(String rules) {
         ipv4 = table("iptables", rules + "\n" + RULES);
         node().passes();
     }
@@ -324,14 +324,14 @@ final class EnabledTest {
                 "-A PVEFW-HOST-IN -p tcp -j RETURN",
                 "-A PVEFW-HOST-IN -j GROUP-all-IN\n-A GROUP-all-IN -j MARK --set-xmark 0x0/0x80000000\n-A GROUP-all-IN -g PVEFW-SET-ACCEPT-MARK\n-A PVEFW-HOST-IN -m mark --mark 0x80000000/0x80000000 -j RETURN",
             })
-    void aRuleThatLetsEverybodyInFailsWhateverThePolicyIs(String rules) {
+    void acceptAllRuleFailsRegardlessOfInputPolicy(String rules) {
         ipv4 = table("iptables", rules + "\n" + RULES);
         node().fails("a rule of the firewall lets everybody in to every port (IPv4)")
                 .refusesToMend("whom the rule is for");
     }
 
     @Test
-    void whatComesBehindARuleThatKeepsEverybodyOutLetsNobodyIn() {
+    void acceptAfterDropAllIsIgnored() {
         ipv4 = table("iptables", "-A PVEFW-HOST-IN -j DROP\n-A PVEFW-HOST-IN -j RETURN\n" + RULES);
         node().passes();
     }
@@ -343,7 +343,7 @@ final class EnabledTest {
     }
 
     @Test
-    void rulesThatCannotBeListedAreNotAPass() {
+    void unreadableRulesAreUnknown() {
         ipv4 = section("iptables", "iptables-legacy-save: Permission denied", 1);
         node().cannotTell("the IPv4 rules could not be read: iptables: iptables-legacy-save: Permission denied");
         ipv4 = table("iptables", RULES);
@@ -399,7 +399,7 @@ final class EnabledTest {
     }
 
     @Test
-    void theOtherBackEndIsJudgedByItsOwnTable() {
+    void nftablesIsEvaluatedFromItsOwnTable() {
         host("nftables: 1");
         ipv4 = table("iptables", "");
         String jump = "input {'jump': {'target': 'cluster-in'}}";
@@ -412,7 +412,7 @@ final class EnabledTest {
     }
 
     @Test
-    void aRuleOfTheOtherBackEndThatLetsEverybodyInFails() {
+    void nftablesAcceptAllRuleFails() {
         host("nftables: 1");
         String protocols = "{'meta': {'key': 'l4proto'}}, 'right': {'set': ['tcp', 'udp']}";
         loadNftables(
@@ -432,7 +432,7 @@ final class EnabledTest {
     }
 
     @Test
-    void withoutThePackageOfTheOtherBackEndProxmoxLoadsIptables() {
+    void missingNftablesPackageFallsBackToIptables() {
         host("nftables: 1");
         proxmoxFirewall = "inactive";
         backEnd = section("back-end", "", 1);
@@ -440,20 +440,20 @@ final class EnabledTest {
     }
 
     @Test
-    void theOtherBackEndWithoutItsTableFails() {
+    void nftablesWithoutTableFails() {
         host("nftables: 1");
         node().fails("the firewall is enabled, but the nftables table inet proxmox-firewall is not loaded");
     }
 
     @Test
-    void theOtherBackEndWithoutItsServiceFails() {
+    void nftablesWithoutServiceFails() {
         host("nftables: 1");
         proxmoxFirewall = "inactive";
         node().fails("switched on, but proxmox-firewall is inactive");
     }
 
     @Test
-    void aTableThatCannotBeReadIsNotAPass() {
+    void unreadableNftablesTableIsUnknown() {
         host("nftables: 1");
         nft = section("nft", "Error: Operation not permitted (you must be root)", 1);
         node().cannotTell("the nftables rules could not be read");
@@ -461,31 +461,31 @@ final class EnabledTest {
         node().cannotTell("nft is not installed");
     }
 
-    // ------------------------------------------------------------------ the input policy
+    // ------------------------------------------------------------------ input policy
 
     @Test
-    void aPolicyThatLetsInWhatNoRuleNamesFails() {
+    void acceptInputPolicyFails() {
         cluster("enable: 1\npolicy_in: ACCEPT");
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ACCEPT"));
         node().fails("traffic that matches no rule is allowed: the input policy is ACCEPT");
     }
 
     @Test
-    void theKernelsPolicyCountsNotTheFiles() {
+    void kernelPolicyTakesPrecedenceOverFile() {
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ACCEPT"));
         node().fails("traffic that matches no rule is allowed: the input policy is ACCEPT");
     }
 
     @Test
-    void aPolicyThatMustRejectIsNotServedByAccept() {
+    void acceptDoesNotSatisfyRejectPolicy() {
         cluster("enable: 1\npolicy_in: ACCEPT");
         node().under("firewall: { input_policy: REJECT }").fails("the input policy is ACCEPT");
     }
 
-    // ------------------------------------------------------------------ what cannot be told
+    // ------------------------------------------------------------------ unknown
 
     @Test
-    void withoutPmxcfsNothingCanBeTold() {
+    void unmountedPmxcfsIsUnknown() {
         bench(
                         new Enabled(),
                         new FakeSource()
@@ -496,12 +496,12 @@ final class EnabledTest {
     }
 
     @Test
-    void aFileThatCannotBeReadIsNotAnAbsentOne() {
+    void unreadableFileIsNotTreatedAsMissing() {
         cluster = section("cluster.fw", "cat: /etc/pve/firewall/cluster.fw: Transport endpoint is not connected", 1);
         node().cannotTell("Transport endpoint is not connected");
     }
 
-    // ------------------------------------------------------------------ the fix: what is done
+    // ------------------------------------------------------------------ fix: steps
 
     private static final String ADMINS = "firewall: { admin_networks: [198.51.100.0/24] }";
     private static final String CLUSTER_FILE = "/etc/pve/firewall/cluster.fw";
@@ -525,7 +525,7 @@ final class EnabledTest {
         ipv6 = "";
     }
 
-    /** The text of a file after all edits of it, in the order of the steps. */
+    /** Returns the text of a file after all its edits, applied in step order. */
     private static String edited(Remedy.Steps steps, String path, String before) {
         Optional<String> text = Optional.of(before);
         for (Change change : steps.changes()) {
@@ -558,7 +558,7 @@ final class EnabledTest {
     }
 
     @Test
-    void rulesThatCannotBeTakenBackWithoutQuorumGoWithTheirService() {
+    void rollbackWithoutQuorumStopsServiceAndRemovesRules() {
         off();
         node().fails("the firewall is off")
                 .mendedBy(steps -> assertThat(steps.changes())
@@ -570,7 +570,7 @@ final class EnabledTest {
     }
 
     @Test
-    void theCallerIsLetInBeforeItIsSwitchedOn() {
+    void controllerIsAllowedBeforeFirewallIsEnabled() {
         off();
         node().fails("the firewall is off").mendedBy(steps -> {
             assertThat(inWords(steps))
@@ -590,7 +590,7 @@ final class EnabledTest {
     }
 
     @Test
-    void anAdminNetworkCoversTheCallerInIt() {
+    void adminNetworkCoversController() {
         off();
         node().under(ADMINS)
                 .mendedBy(steps -> assertThat(inWords(steps))
@@ -598,7 +598,7 @@ final class EnabledTest {
     }
 
     @Test
-    void aCallerInTheNodesOwnNetworkNeedsNothing() {
+    void controllerInLocalNetworkNeedsNoEntry() {
         off();
         around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
         node().mendedBy(steps -> assertThat(inWords(steps))
@@ -609,14 +609,14 @@ final class EnabledTest {
     }
 
     @Test
-    void whereTheNodeIsThisMachineNobodyCalls() {
+    void localRunNeedsNoEntry() {
         off();
         around = around("", SSHD);
         node().mendedBy(steps -> assertThat(inWords(steps)).hasSize(3));
     }
 
     @Test
-    void localNetworkMayBeNamedByHand() {
+    void localNetworkAliasIsRespected() {
         off();
         cluster = section("cluster.fw", "[ALIASES]\nlocal_network 10.1.0.11\n");
         around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
@@ -625,14 +625,14 @@ final class EnabledTest {
     }
 
     @Test
-    void aSetThatIsWideEnoughStaysAsItIs() {
+    void setThatCoversAdminNetworkIsUnchanged() {
         off();
         cluster = section("cluster.fw", "[OPTIONS]\nenable: 0\n[IPSET management]\n198.51.100.0/22\n");
         node().under(ADMINS).mendedBy(steps -> assertThat(inWords(steps)).hasSize(3));
     }
 
     @Test
-    void aSetThatCoversAPartIsFilledUp() {
+    void setWithPartialCoverageIsExtended() {
         off();
         cluster = section("cluster.fw", "[OPTIONS]\nenable: 0\n[IPSET management]\n198.51.100.0/25\n");
         node().under(ADMINS)
@@ -641,7 +641,7 @@ final class EnabledTest {
     }
 
     @Test
-    void rulesThatOpenBothPortsAreEnough() {
+    void rulesOpeningBothPortsAreSufficient() {
         off();
         cluster = section(
                 "cluster.fw",
@@ -662,7 +662,7 @@ final class EnabledTest {
     }
 
     @Test
-    void anIpv6CallerIsLetInAsSuch() {
+    void ipv6ControllerIsAllowed() {
         off();
         around = around("2001:db8::7 50122 2001:db8::11 22", SSHD);
         node().mendedBy(steps -> assertThat(inWords(steps))
@@ -670,7 +670,7 @@ final class EnabledTest {
     }
 
     @Test
-    void membersInOtherNetworksAreLetIn() {
+    void membersInOtherNetworksAreAllowed() {
         off();
         members = THREE_MEMBERS;
         around = around("10.1.0.77 50122 10.1.0.11 22", SSHD)
@@ -682,7 +682,7 @@ final class EnabledTest {
     }
 
     @Test
-    void linksOfCorosyncBelongToMembersToo() {
+    void corosyncLinkAddressesAreAllowed() {
         off();
         members = THREE_MEMBERS;
         corosync = section(
@@ -696,7 +696,7 @@ final class EnabledTest {
     }
 
     @Test
-    void withoutAFileThereIsOne() {
+    void missingClusterFwIsCreated() {
         off();
         cluster = absent("cluster.fw");
         node().under(ADMINS)
@@ -707,7 +707,7 @@ final class EnabledTest {
     }
 
     @Test
-    void aLineThatProxmoxIgnoresIsMadeReadableFirst() {
+    void invalidOptionsAreCorrectedFirst() {
         off();
         cluster("enable: yes\npolicy_in: DENY");
         node().under(ADMINS)
@@ -722,7 +722,7 @@ final class EnabledTest {
     }
 
     @Test
-    void aTrialThatRunsIsKept() {
+    void runningTrialIsMadePermanent() {
         cluster("enable: " + (NOW - 20));
         node().under(ADMINS)
                 .mendedBy(steps -> assertThat(inWords(steps))
@@ -734,7 +734,7 @@ final class EnabledTest {
     }
 
     @Test
-    void aTrialThatEndedIsSwitchedOnAnew() {
+    void endedTrialIsEnabledAgain() {
         off();
         cluster("enable: " + (NOW - 100));
         node().under(ADMINS)
@@ -742,7 +742,7 @@ final class EnabledTest {
     }
 
     @Test
-    void aNodeThatSwitchedItselfOffIsSwitchedOnByItsOwnFile() {
+    void firewallDisabledOnNodeIsEnabledInHostFw() {
         around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
         host("enable: 0");
         node().mendedBy(steps -> {
@@ -761,7 +761,7 @@ final class EnabledTest {
     }
 
     @Test
-    void bothSwitchesAreTurnedTogether() {
+    void datacenterAndNodeAreEnabledTogether() {
         off();
         host("enable: 0");
         node().under(ADMINS)
@@ -772,7 +772,7 @@ final class EnabledTest {
     }
 
     @Test
-    void aWeakPolicyIsMadeStrongAfterTheAdditions() {
+    void inputPolicyIsTightenedAfterAdditions() {
         cluster("enable: 1\npolicy_in: ACCEPT");
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ACCEPT"));
         node().under(ADMINS)
@@ -785,7 +785,7 @@ final class EnabledTest {
     }
 
     @Test
-    void aStoppedServiceIsStarted() {
+    void stoppedServiceIsStarted() {
         pveFirewall = "inactive";
         unitFile = "disabled";
         around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
@@ -805,7 +805,7 @@ final class EnabledTest {
     }
 
     @Test
-    void aStoppedServiceIsNotStartedBeforeTheCallerIsLetIn() {
+    void stoppedServiceIsStartedAfterControllerIsAllowed() {
         pveFirewall = "inactive";
         node().mendedBy(steps -> assertThat(inWords(steps))
                 .containsExactly(
@@ -816,7 +816,7 @@ final class EnabledTest {
     }
 
     @Test
-    void aServiceThatLoadedNothingIsStartedAnew() {
+    void serviceWithoutLoadedRulesIsRestarted() {
         ipv4 = table("iptables", "");
         around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
         node().mendedBy(steps ->
@@ -824,7 +824,7 @@ final class EnabledTest {
     }
 
     @Test
-    void withNftablesTheNodesOwnNetworkIsNamedToo() {
+    void nftablesFixAddsLocalNetwork() {
         off();
         host("nftables: 1");
         node().mendedBy(
@@ -834,7 +834,7 @@ final class EnabledTest {
     }
 
     @Test
-    void whatNobodyThoughtOfIsNoted() {
+    void planListsServicesThatWillBeBlocked() {
         off();
         cluster = section(
                 "cluster.fw", "[RULES]\nIN ACCEPT -p tcp -dport 2049\nIN Jetdirect(ACCEPT) -source 10.9.0.0/16\n");
@@ -854,7 +854,7 @@ final class EnabledTest {
     }
 
     @Test
-    void whatElseEndsIsNoted() {
+    void planWarnsAboutOutputPolicyAndGuestFirewalls() {
         off();
         cluster("enable: 0\npolicy_out: drop");
         node().mendedBy(steps -> assertThat(steps.notes())
@@ -863,15 +863,15 @@ final class EnabledTest {
     }
 
     @Test
-    void aConnectionThatIsNotUnderstoodHidesNothingElse() {
+    void unrecognizedConnectionDoesNotAffectResult() {
         around = around("somewhere else entirely really", SSHD);
         node().passes();
     }
 
-    // ------------------------------------------------------------------ the fix: what is refused
+    // ------------------------------------------------------------------ fix: refusals
 
     @Test
-    void aRuleThatKeepsTheCallerOutIsNamedAndLeftAlone() {
+    void fixIsRefusedIfRuleBlocksController() {
         off();
         cluster = section("cluster.fw", "[OPTIONS]\nenable: 0\n[RULES]\nIN SSH(DROP) -source 198.51.0.0/16\n");
         node().refusesToMend(
@@ -879,21 +879,21 @@ final class EnabledTest {
     }
 
     @Test
-    void aRuleThatMayKeepOutAPartOfAnAdminNetworkIsOneToo() {
+    void fixIsRefusedIfRuleMayBlockPartOfAdminNetwork() {
         off();
         host = section("host.fw", "[RULES]\nIN REJECT -i vmbr0 -source 198.51.100.128/25\n");
         node().under(ADMINS).refusesToMend("line 2 of host.fw");
     }
 
     @Test
-    void whoWasTakenOutOfTheSetIsNotPutBack() {
+    void addressExcludedFromSetIsNotAddedAgain() {
         off();
         cluster = section("cluster.fw", "[IPSET management]\n!198.51.100.7\n");
         node().refusesToMend("line 2 of cluster.fw (!198.51.100.7 in the IP set 'management') keeps 198.51.100.7");
     }
 
     @Test
-    void anotherPortOfSshIsNotCoveredByTheSet() {
+    void customSshPortGetsItsOwnRule() {
         off();
         around = around("198.51.100.7 50122 10.1.0.11 2222", SSHD.replace(":22 ", ":2222 "));
         node().mendedBy(steps -> assertThat(edited(steps, CLUSTER_FILE, ""))
@@ -904,7 +904,7 @@ final class EnabledTest {
     }
 
     @Test
-    void thePortThatThisRunCameInByCountsBesideTheOthers() {
+    void portOfCurrentConnectionStaysOpen() {
         off();
         around = around("198.51.100.7 50122 10.1.0.11 2222", SSHD);
         node().mendedBy(steps ->
@@ -931,7 +931,7 @@ final class EnabledTest {
     }
 
     @Test
-    void cephNetworksGetARuleBeforeTheFirewallIsEnabled() {
+    void cephNetworksGetRuleBeforeFirewallIsEnabled() {
         off();
         around += section("storage", "10.1.0.11/24\n10.30.0.0/24") + traffic("6800 10.30.0.12", "");
         String rules = "[RULES]\nIN Ceph(ACCEPT) -source 10.30.0.0/16\n\n[group web]\nIN HTTP(ACCEPT)\n";
@@ -952,7 +952,7 @@ final class EnabledTest {
     }
 
     @Test
-    void serviceWithAClientNeedsARule() {
+    void serviceWithClientNeedsRule() {
         off();
         around = around("", SSHD + "tcp LISTEN 0 64 *:9100 *:* users:((\"node_exporter\",pid=1,fd=2))\n")
                 + traffic("22 203.0.113.9\n9100 10.9.0.5", "");
@@ -964,7 +964,7 @@ final class EnabledTest {
     }
 
     @Test
-    void tunnelWithoutARuleIsRefused() {
+    void tunnelWithoutRuleIsRefused() {
         off();
         around = around("", SSHD + "udp UNCONN 0 0 0.0.0.0:4789 0.0.0.0:*\n");
         cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -source 203.0.113.5\n");
@@ -974,7 +974,7 @@ final class EnabledTest {
     }
 
     @Test
-    void routingProtocolsAndDnsForNatGuestsNeedARule() {
+    void routingProtocolsAndDnsForNatGuestsNeedRules() {
         off();
         String plain = around;
         around = plain + traffic("", "ospf vrrp");
@@ -988,14 +988,14 @@ final class EnabledTest {
     }
 
     @Test
-    void connectionsThatCannotBeListedAreRefused() {
+    void fixIsRefusedIfConnectionsCannotBeListed() {
         off();
         around += section("clients", "Cannot open netlink socket", 1);
         node().refusesToMend("could not be listed");
     }
 
     @Test
-    void natGuestsNeedAConntrackZone() {
+    void natGuestsNeedConntrackZone() {
         off();
         String plain = around;
         around = plain + traffic("", "fwbr nat");
@@ -1010,14 +1010,14 @@ final class EnabledTest {
     }
 
     @Test
-    void withoutAnSshServerInSightNothingIsSwitched() {
+    void fixIsRefusedWithoutListeningSshServer() {
         off();
         around = around("", "");
         node().refusesToMend("no SSH server was seen");
     }
 
     @Test
-    void withNftablesUnencryptedMigrationIsNoted() {
+    void planWarnsAboutInsecureMigrationWithNftables() {
         off();
         host("nftables: 1");
         around = around.replace(section("networks", ""), section("networks", "migration: insecure\n"));
@@ -1029,14 +1029,14 @@ final class EnabledTest {
     }
 
     @Test
-    void theWholeWorldIsNoAdminNetwork() {
+    void adminNetworkOfAllAddressesIsRefused() {
         off();
         node().under("firewall: { admin_networks: [0.0.0.0/0] }")
                 .refusesToMend("an IP set cannot contain 0.0.0.0/0 (admin network)");
     }
 
     @Test
-    void aBypassIsNamed() {
+    void fixIsRefusedIfRuleBypassesFirewall() {
         ipv4 = table("iptables", "-A INPUT -p tcp -j ACCEPT\n" + RULES);
         node().refusesToMend("-A INPUT -p tcp -j ACCEPT");
         off();
@@ -1045,14 +1045,14 @@ final class EnabledTest {
     }
 
     @Test
-    void aMemberWithoutAnAddressWouldBeShutOut() {
+    void fixIsRefusedIfMemberAddressIsUnknown() {
         off();
         members = THREE_MEMBERS.replace(", \"ip\": \"10.2.0.13\"", "");
         node().refusesToMend("no address of the cluster member pve3 is known");
     }
 
     @Test
-    void membersThatCannotBeReadAreNotPassedOver() {
+    void fixIsRefusedIfMembersAreUnreadable() {
         off();
         members = "{ broken";
         corosync = section("corosync.conf", "nodelist {\n node {\n name: pve1\n ring0_addr: 10.1.0.11\n }\n}\n");
@@ -1060,7 +1060,7 @@ final class EnabledTest {
     }
 
     @Test
-    void socketsThatCannotBeListedAreNotPassedOver() {
+    void fixIsRefusedIfSocketsCannotBeListed() {
         off();
         around = around.replaceFirst("(?s)#: sockets.*?#= 0", "#: sockets\nss: command not found\n#= 127");
         node().refusesToMend(
@@ -1068,14 +1068,14 @@ final class EnabledTest {
     }
 
     @Test
-    void aFileInWhichSectionsAreNoneIsNotEdited() {
+    void fileWithInvalidSectionHeadersIsNotEdited() {
         off();
         cluster = section("cluster.fw", "[OPTIONS]\r\nenable: 0\r\n[RULES]\r\nIN SSH(ACCEPT)\r\n");
         node().refusesToMend("line 1 of cluster.fw, '[OPTIONS]\\x0d', looks like the beginning of a section");
     }
 
     @Test
-    void aServiceThatIsNotThereIsNotStarted() {
+    void fixIsRefusedIfServiceDoesNotExist() {
         pveFirewall = "inactive";
         unitFile = "";
         around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
@@ -1083,22 +1083,22 @@ final class EnabledTest {
     }
 
     @Test
-    void aKernelThatDoesNotFollowItsFilesIsAPersonsCase() {
+    void fixIsRefusedIfKernelRulesDifferFromFiles() {
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ACCEPT"));
         around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
         node().refusesToMend("the kernel does something else");
     }
 
-    // ------------------------------------------------------------------ the fix: the validation
+    // ------------------------------------------------------------------ fix: validation
 
-    /** Runs the validation with a pve-firewall that complains as the genuine one did. */
+    /** Runs the validation with a stub pve-firewall that prints recorded warnings. */
     @ParameterizedTest
     @CsvSource({
         "firewall-misc/badrules-compile.stderr, 1",
         "firewall-misc/broken-clusterfw-compile.stderr, 1",
         "firewall-on/compile.stderr, 0"
     })
-    void complaintsAboutTheFilesFailTheValidation(String transcript, int status, @TempDir Path bin)
+    void configurationWarningsFailValidation(String transcript, int status, @TempDir Path bin)
             throws IOException, InterruptedException {
         Files.writeString(
                 bin.resolve("complaints"),

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On the rules of a genuine node of a cluster, whose own network is 172.29.77.0/24. */
+/** Uses the rules of a real cluster node whose local network is 172.29.77.0/24. */
 final class ExposureTest {
 
-    /** Two of its rules are what this check is for. */
+    /** The recorded rules, without the two that this check would report. */
     private static final String GENUINE = Transcripts.read("firewall-on/iptables-save.stdout")
             .replaceAll("(?m)^-A PVEFW-HOST-IN -p tcp -m tcp --dport (22|8006) -j RETURN\n", "");
 
@@ -35,7 +35,7 @@ final class ExposureTest {
     private static final String WAYS =
             "default via 172.29.77.1 dev vmbr0 proto kernel onlink\n172.29.77.0/24 dev vmbr0 proto kernel scope link src 172.29.77.11\n";
 
-    /** 172.29.77.0/24, in the machine's byte order: by it Proxmox finds the node's own network. */
+    /** 172.29.77.0/24 in host byte order; Proxmox VE determines the local network from this route. */
     private static final String ROUTES =
             "Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\nvmbr0\t004D1DAC\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0\n";
 
@@ -87,20 +87,20 @@ final class ExposureTest {
                                         + section("finished", "")));
     }
 
-    /** A rule of Proxmox's own for the host, in the place where it puts those of cluster.fw. */
+    /** Adds a host rule at the position where Proxmox VE inserts the rules of cluster.fw. */
     private void hostRule(String rule) {
         rules = GENUINE.replaceFirst("(?m)^-A PVEFW-HOST-IN -j PVEFW-Drop$", "-A PVEFW-HOST-IN " + rule + "\n$0");
         assertThat(rules).isNotEqualTo(GENUINE);
     }
 
     @Test
-    void aNodeThatProxmoxsOwnRulesProtectIsClosed() {
+    void defaultProxmoxRulesPass() {
         node().passes("TCP and unauthenticated UDP services are not open to the internet")
                 .neverPassesUnread();
     }
 
     @Test
-    void administratorsMembersAndStorageMayComeIn() {
+    void administratorsMembersAndStorageAreAllowed() {
         hostRule("-s 203.0.113.0/24 -p tcp -m tcp --dport 22 -j RETURN");
         hostRule("-s 10.20.1.0/24 -p tcp -m tcp --dport 22 -j RETURN");
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
@@ -108,7 +108,7 @@ final class ExposureTest {
     }
 
     @Test
-    void aRuleWithoutASourceLetsEverybodyIn() {
+    void ruleWithoutSourceAllowsAnyAddress() {
         hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
         clusterFw +=
                 "IN ACCEPT -p tcp -dport 8006 # for the phone\nIN SSH(ACCEPT) -source 10.0.0.0/8\nIN ACCEPT -source 10.0.0.0/8 -p tcp -dport 8006\n";
@@ -135,7 +135,7 @@ final class ExposureTest {
                 "-p tcp -j ACCEPT",
                 "-m mark --mark 0x0/0x1 -j ACCEPT"
             })
-    void whateverLetsMostOfTheInternetInFails(String rule) {
+    void ruleAllowingMostOfInternetFails(String rule) {
         hostRule(rule);
         node().fails("anybody can reach");
     }
@@ -149,27 +149,27 @@ final class ExposureTest {
                 "-p udp -m udp --dport 5404:5412 -j RETURN",
                 "-m conntrack --ctstate ESTABLISHED -j ACCEPT"
             })
-    void whatIsForSomebodyOrForNothingThatListensIsNoMatter(String rule) {
+    void restrictedRuleOrUnusedPortPasses(String rule) {
         hostRule(rule);
         node().passes();
     }
 
     @Test
-    void aStrangerBesideTheAdminNetworksIsNamed() {
+    void sourceOutsideAdminNetworksIsReported() {
         hostRule("-s 198.51.100.0/24 -p tcp -m tcp --dport 22 -j RETURN");
         node().passes();
         node().under("firewall: { admin_networks: [203.0.113.0/24] }").fails("198.51.100.0/24 can reach tcp 22 (sshd)");
     }
 
     @Test
-    void aRuleThatIsNotUnderstoodIsNeverClosed() {
+    void unrecognizedRuleIsUnknown() {
         hostRule("-p tcp -m tcp --dport 22 -m geoip --source-country DE -j RETURN");
         node().cannotTell(
                         "cannot determine whether anybody can reach tcp 22 (sshd): it depends on -A PVEFW-HOST-IN -p tcp -m tcp --dport 22 -m geoip");
     }
 
     @Test
-    void theProxysOwnListCounts() {
+    void pveproxyAccessListIsEvaluated() {
         hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
         proxies = section("proxies", "ALLOW_FROM=\"10.0.0.0/8\"\n");
         node().fails("anybody can reach tcp 8006");
@@ -180,7 +180,7 @@ final class ExposureTest {
     }
 
     @Test
-    void soDoTheAddressesThatSshdLetsLogIn() {
+    void sshdAllowUsersAddressesAreEvaluated() {
         hostRule("-p tcp -m tcp --dport 22 -j RETURN");
         proxies = section("logins", "allowusers root@10.0.0.0/8\nallowusers ops@192.168.7.9\n");
         node().passes();
@@ -193,7 +193,7 @@ final class ExposureTest {
     }
 
     @Test
-    void aPortMayBeForEverybody() {
+    void policyMayDeclarePublicPort() {
         sockets = SOCKETS + "tcp LISTEN 0 511 0.0.0.0:443 0.0.0.0:* users:((\"nginx\",pid=5,fd=6))\n";
         hostRule("-p tcp -m tcp --dport 443 -j RETURN");
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
@@ -203,7 +203,7 @@ final class ExposureTest {
     }
 
     @Test
-    void whoeverHasNoFirewallIsOpen() {
+    void nodeWithoutFirewallFails() {
         rules = "*filter\n:INPUT ACCEPT [0:0]\n";
         clusterFw = "";
         node().fails("anybody can reach tcp 22 (sshd), tcp 8006 (pveproxy)")
@@ -212,7 +212,7 @@ final class ExposureTest {
     }
 
     @Test
-    void aRuleThatOpensMoreIsLeftToPeople() {
+    void ruleOpeningMorePortsIsNotFixed() {
         hostRule("-p tcp -m tcp --dport 20:9000 -j RETURN");
         clusterFw += "IN ACCEPT -p tcp -dport 20:9000\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
@@ -221,7 +221,7 @@ final class ExposureTest {
     }
 
     @Test
-    void behindAnInterfaceIsOnlyWhoTheRoutesSay() {
+    void routesLimitSourcesOfInterface() {
         hostRule("-i vmbr9 -j ACCEPT");
         links += "3: vmbr9    inet 10.9.0.1/24 scope global vmbr9\n";
         ways += "10.9.0.0/24 dev vmbr9 proto kernel scope link src 10.9.0.1\n";
@@ -229,9 +229,9 @@ final class ExposureTest {
         node().under("firewall: { admin_networks: [203.0.113.0/24] }").fails("10.9.0.0/24 can reach");
     }
 
-    /** Tailscale's peers are in a table of their own, and its rules drop whoever pretends to be one. */
+    /** Tailscale peers are in a separate routing table, and its rules drop spoofed peer addresses. */
     @Test
-    void whoeverIsInAnotherTableComesInByItsInterface() {
+    void routesInOtherTablesAreEvaluated() {
         rules = GENUINE.replaceFirst(
                 "(?m)^-A INPUT -j PVEFW-INPUT$",
                 "-A INPUT -s 100.64.0.0/10 ! -i tailscale0 -j DROP\n-A INPUT -i tailscale0 -j ACCEPT\n$0");
@@ -244,14 +244,14 @@ final class ExposureTest {
     }
 
     @Test
-    void acceptingPolicyOfAnotherTableIsNotNamedAsTheRule() {
+    void acceptPolicyOfAnotherTableIsNotReportedAsRule() {
         rules = "*raw\n:PREROUTING ACCEPT [0:0]\n*filter\n:INPUT ACCEPT [0:0]\n";
         clusterFw = "";
         node().fails("(no rule stands in the way)");
     }
 
     @Test
-    void sshMacroWithoutASourceIsDisabledAndThenCompiled() {
+    void sshMacroWithoutSourceIsDisabledAndThenCompiled() {
         hostRule("-p tcp -m tcp --dport 22 -j RETURN");
         clusterFw += "IN SSH(ACCEPT)\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }").mendedBy(steps -> {
@@ -262,7 +262,7 @@ final class ExposureTest {
     }
 
     @Test
-    void adviceForARuleWithASourceNamesItsLineAndTheChoice() {
+    void adviceForRuleWithSourceNamesLineAndAlternatives() {
         hostRule("-s 192.0.2.9/32 -p tcp -m tcp --dport 22 -j RETURN");
         clusterFw += "IN SSH(ACCEPT) -source 192.0.2.9 # the backup server\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
@@ -272,7 +272,7 @@ final class ExposureTest {
     }
 
     @Test
-    void eachAddressOfTheNodeCounts() {
+    void everyNodeAddressIsEvaluated() {
         links += "2: vmbr0    inet 203.0.113.5/32 scope global vmbr0\n";
         hostRule("-d 203.0.113.5/32 -p tcp -m tcp --dport 8006 -j RETURN");
         node().fails("anybody can reach tcp 8006");
@@ -289,7 +289,7 @@ final class ExposureTest {
     }
 
     @Test
-    void largeBlocklistDoesNotHideAnOpenPort() {
+    void largeBlocklistDoesNotHideOpenPort() {
         sets = SETS
                 + "create abusers hash:net family inet hashsize 4096 maxelem 32768\nlarge abusers 5.82076609134674e-06\n";
         hostRule(
@@ -304,7 +304,7 @@ final class ExposureTest {
     }
 
     @Test
-    void redirectedPortCountsForTheServiceBehindIt() {
+    void redirectedPortCountsForTargetService() {
         String redirect = "-A PREROUTING -p tcp -m tcp --dport 443 -j REDIRECT --to-ports 8006";
         nat(redirect);
         node().passes();
@@ -316,21 +316,21 @@ final class ExposureTest {
     }
 
     @Test
-    void redirectOfAnAddressThatIsOnlyRoutedToTheNodeCounts() {
+    void redirectOfRoutedAddressCounts() {
         hostRule("-m conntrack --ctstate DNAT -j ACCEPT");
         nat("-A PREROUTING -d 198.51.100.5/32 -j DNAT --to-destination 172.29.77.11");
         node().fails("anybody can reach tcp 22 (sshd), tcp 8006 (pveproxy)");
     }
 
     @Test
-    void portsForwardedToAGuestAreNotServicesOfTheNode() {
+    void portsForwardedToGuestAreNotNodeServices() {
         sockets = SOCKETS + "tcp LISTEN 0 4096 *:3128 *:* users:((\"spiceproxy\",pid=9,fd=7))\n";
         nat("-A PREROUTING -i vmbr0 -p tcp -m multiport ! --dports 22,8006 -j DNAT --to-destination 10.10.10.2");
         node().passes();
     }
 
     @Test
-    void publishedContainerPortBypassesTheInputChain() {
+    void publishedContainerPortBypassesInputChain() {
         sockets = SOCKETS + "tcp LISTEN 0 4096 0.0.0.0:8080 0.0.0.0:* users:((\"docker-proxy\",pid=9,fd=7))\n";
         nat("-A PREROUTING -p tcp -m tcp --dport 8080 -j DNAT --to-destination 172.17.0.2:80");
         node().fails("anybody can reach tcp 8080 (docker-proxy) (by -A PREROUTING");
@@ -351,21 +351,21 @@ final class ExposureTest {
     }
 
     @Test
-    void fileOnTheNodeCannotApproveTheInternet() {
+    void fileOnNodeCannotApproveInternet() {
         hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
         clusterFw += "[ALIASES]\nlocal_network 0.0.0.0/0\n";
         node().fails("anybody can reach tcp 8006");
     }
 
     @Test
-    void serviceInAVrfCounts() {
+    void serviceInVrfCounts() {
         sockets = SOCKETS + "tcp LISTEN 0 128 0.0.0.0%mgmt:2222 0.0.0.0:* users:((\"sshd\",pid=5,fd=3))\n";
         hostRule("-p tcp -m tcp --dport 2222 -j RETURN");
         node().fails("anybody can reach tcp 2222 (sshd)");
     }
 
     @Test
-    void loopbackIsNotAnOutsideAddress() {
+    void loopbackIsNotExternalAddress() {
         hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
         proxies = section("proxies", "ALLOW_FROM=\"127.0.0.1,203.0.113.0/24\"\nDENY_FROM=\"all\"\nPOLICY=\"allow\"\n");
         node().under("firewall: { admin_networks: [203.0.113.0/24] }").passes();
@@ -403,14 +403,14 @@ final class ExposureTest {
     }
 
     @Test
-    void aFixThatWouldLeaveAdministratorsOutsideIsRefused() {
+    void fixThatWouldLockOutAdministratorsIsRefused() {
         hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
         clusterFw += "IN ACCEPT -p tcp -dport 8006\n";
         node().fails("anybody can reach").refusesToMend("firewall.admin_networks");
     }
 
     @Test
-    void aRuleForOneInterfaceIsLeftToPeople() {
+    void ruleForOneInterfaceIsNotFixed() {
         hostRule("-i vmbr0 -p tcp -m tcp --dport 8006 -j RETURN");
         clusterFw += "IN ACCEPT -i vmbr0 -p tcp -dport 8006\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
@@ -419,7 +419,7 @@ final class ExposureTest {
     }
 
     @Test
-    void whoeverChoosesHisOwnPortGetsInByIt() {
+    void sourcePortFilterDoesNotRestrictAccess() {
         hostRule("-p tcp -m tcp --sport 1024:65535 --dport 22 -j RETURN");
         node().fails("anybody can reach tcp 22 (sshd) (by");
         hostRule("-p tcp -m tcp --sport 443 -j RETURN");

@@ -35,16 +35,16 @@ final class FirewallEditTest {
                 .toList());
     }
 
-    // ------------------------------------------------------------------ an option
+    // ------------------------------------------------------------------ options
 
     @Test
-    void aMissingFileBecomesOneWithTheOption() throws EditException {
+    void missingFileIsCreatedWithOption() throws EditException {
         assertThat(ON.apply(Optional.empty())).isEqualTo("[OPTIONS]\n\nenable: 1\n");
         assertThat(on("")).isEqualTo("[OPTIONS]\n\nenable: 1\n");
     }
 
     @Test
-    void theLineIsReplacedWhereItStands() throws EditException {
+    void lineIsReplacedInPlace() throws EditException {
         assertThat(on("# ours\n[options]\n\tpolicy_in: DROP\n  Enable:0 \n\n[RULES]\nIN SSH(ACCEPT) # all\n"))
                 .isEqualTo("# ours\n[options]\n\tpolicy_in: DROP\n  enable: 1\n\n[RULES]\nIN SSH(ACCEPT) # all\n");
     }
@@ -52,69 +52,69 @@ final class FirewallEditTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"enable: yes", "enable: 0", "enable 1", "enable = 1", "ENABLE:", "enable: 1795400000", "enable"})
-    void aLineThatDoesNotSayItIsReplacedWhateverItSays(String line) throws EditException {
+    void lineWithOtherValueIsReplaced(String line) throws EditException {
         assertThat(on("[OPTIONS]\n" + line + "\n")).isEqualTo("[OPTIONS]\nenable: 1\n");
     }
 
     @Test
-    void aRemarkBehindTheValueGetsALineOfItsOwn() throws EditException {
+    void trailingCommentMovesToOwnLine() throws EditException {
         assertThat(on("[OPTIONS]\nenable: 0 # until May\n")).isEqualTo("[OPTIONS]\n# until May\nenable: 1\n");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"[OPTIONS]\nenable: 1\n", "[options]\n\n ENABLE:  1\t\n\n"})
-    void whatSaysItAlreadyStays(String text) throws EditException {
+    void correctValueIsUnchanged(String text) throws EditException {
         assertThat(on(text)).isEqualTo(text);
     }
 
     @Test
-    void ofSeveralLinesOneIsLeft() throws EditException {
+    void duplicateLinesAreReducedToOne() throws EditException {
         assertThat(on("[OPTIONS]\nenable: 1\nebtables: 0\nenable: 0\n[RULES]\n[OPTIONS]\nenable: x\n"))
                 .isEqualTo("[OPTIONS]\nebtables: 0\n[RULES]\n[OPTIONS]\nenable: 1\n");
     }
 
     @Test
-    void ofAFileFullOfSuchLinesOneIsLeft() throws EditException {
+    void manyDuplicateLinesAreReducedToOne() throws EditException {
         assertThat(on("[OPTIONS]\n" + "enable: 0\n".repeat(100_000))).isEqualTo("[OPTIONS]\nenable: 1\n");
     }
 
     @Test
-    void anotherKeyOrAnotherSectionIsNotTheLine() throws EditException {
+    void otherKeysAndSectionsAreUnchanged() throws EditException {
         assertThat(on("[OPTIONS]\nenabled: 0\n# enable: 0\n\n[RULES]\nenable: 0\n"))
                 .isEqualTo("[OPTIONS]\nenabled: 0\nenable: 1\n# enable: 0\n\n[RULES]\nenable: 0\n");
     }
 
     @Test
-    void anEmptySectionIsFilled() throws EditException {
+    void emptySectionIsFilled() throws EditException {
         assertThat(on("[OPTIONS]")).isEqualTo("[OPTIONS]\n\nenable: 1\n");
         assertThat(on("[OPTIONS]\n\n[RULES]\n")).isEqualTo("[OPTIONS]\n\nenable: 1\n\n[RULES]\n");
     }
 
     @Test
-    void withoutASectionThereIsOneAtTheTop() throws EditException {
+    void missingSectionIsAddedAtTop() throws EditException {
         assertThat(on("[RULES]\n\nIN SSH(ACCEPT)")).isEqualTo("[OPTIONS]\n\nenable: 1\n\n[RULES]\n\nIN SSH(ACCEPT)");
         assertThat(on("# by hand\n[RULES]\n")).isEqualTo("[OPTIONS]\n\nenable: 1\n\n# by hand\n[RULES]\n");
     }
 
     @Test
-    void linesThatCountForNothingDoNotComeToCount() throws EditException {
+    void ignoredLinesDoNotBecomeEffective() throws EditException {
         assertThat(on("policy_in: ACCEPT\n# rules\n[RULES]\n"))
                 .isEqualTo("policy_in: ACCEPT\n\n[OPTIONS]\n\nenable: 1\n\n# rules\n[RULES]\n");
         assertThat(on("policy_in: ACCEPT")).isEqualTo("policy_in: ACCEPT\n\n[OPTIONS]\n\nenable: 1\n");
     }
 
     @Test
-    void carriageReturnsBehindValuesStay() throws EditException {
+    void carriageReturnsAfterValuesArePreserved() throws EditException {
         assertThat(on("[OPTIONS]\nenable: 0\r\nebtables: 1\r\n")).isEqualTo("[OPTIONS]\nenable: 1\r\nebtables: 1\r\n");
     }
 
     @Test
-    void hostFwIsEditedLikewise() throws EditException {
+    void hostFwIsEditedLikeClusterFw() throws EditException {
         assertThat(new SetOption(Kind.HOST, "enable", "1").apply(Optional.of("[OPTIONS]\nenable: 0\nnftables: 1\n")))
                 .isEqualTo("[OPTIONS]\nenable: 1\nnftables: 1\n");
     }
 
-    // ------------------------------------------------------------------ what is not edited
+    // ------------------------------------------------------------------ rejected files
 
     @ParameterizedTest
     @ValueSource(
@@ -125,7 +125,7 @@ final class FirewallEditTest {
                 "[RULES] x\n",
                 "[ipset]\n"
             })
-    void aHeaderThatIsNoneIsNamed(String text) {
+    void invalidHeaderIsReported(String text) {
         assertThatThrownBy(() -> on(text))
                 .isInstanceOf(EditException.class)
                 .hasMessageContaining("line 1 of cluster.fw")
@@ -140,21 +140,21 @@ final class FirewallEditTest {
     }
 
     @Test
-    void bytesThatAreNoTextAreNotWrittenBack() {
+    void binaryContentIsRejected() {
         assertThatThrownBy(() -> on("[OPTIONS]\nenable: 0\0\n")).hasMessageContaining("line 2 of cluster.fw");
         assertThatThrownBy(() -> on("[OPTIONS]\n# caf\uFFFD\n")).hasMessageContaining("line 2 of cluster.fw");
     }
 
     @Test
-    void whatPmxcfsCannotHoldIsNotWritten() {
+    void fileAbovePmxcfsLimitIsRejected() {
         assertThatThrownBy(() -> on("#".repeat(1 << 20) + "\n")).hasMessageContaining("larger than 1 MiB");
         assertThatThrownBy(() -> on("#".repeat((1 << 20) - 2) + "\n")).hasMessageContaining("beyond 1 MiB");
     }
 
-    // ------------------------------------------------------------------ the set
+    // ------------------------------------------------------------------ management IP set
 
     @Test
-    void theSetIsMadeAboveTheRules() throws EditException {
+    void setIsCreatedAboveRules() throws EditException {
         assertThat(let("10.1.0.0/16", "2001:db8::/48")
                         .apply(Optional.of("[OPTIONS]\n\nenable: 0\n\n# who may\n[RULES]\n\nIN SSH(ACCEPT)\n")))
                 .isEqualTo("""
@@ -175,7 +175,7 @@ final class FirewallEditTest {
     }
 
     @Test
-    void withoutRulesTheSetComesLast() throws EditException {
+    void setIsAppendedIfFileHasNoRules() throws EditException {
         assertThat(let("10.1.0.5").apply(Optional.empty()))
                 .isEqualTo("[IPSET management]\n\n10.1.0.5 # holdfast: admin network\n");
         assertThat(let("10.1.0.5").apply(Optional.of("[OPTIONS]\nenable: 0")))
@@ -183,7 +183,7 @@ final class FirewallEditTest {
     }
 
     @Test
-    void theSetThatIsThereIsFilledUp() throws EditException {
+    void existingSetIsExtended() throws EditException {
         assertThat(let("10.1.0.0/16", "192.0.2.7")
                         .apply(Optional.of("[ipset MANAGEMENT] # ours\n10.1.0.0/16 # office\n\n[RULES]\n")))
                 .isEqualTo(
@@ -200,12 +200,12 @@ final class FirewallEditTest {
                 "[ALIASES]\noffice 10.1.0.0/16\n[IPSET management]\ndc/office # us\n",
                 "[IPSET management]\n!10.0.0.0/8\n10.1.0.0/16\n"
             })
-    void whatIsCoveredIsNotAddedAgain(String text) throws EditException {
+    void coveredNetworkIsNotAddedAgain(String text) throws EditException {
         assertThat(let("10.1.0.0/16", "10.1.2.3").apply(Optional.of(text))).isEqualTo(text);
     }
 
     @Test
-    void anEntryThatProxmoxLeavesOutCoversNothing() throws EditException {
+    void entryThatProxmoxIgnoresCoversNothing() throws EditException {
         for (String entry : List.of("0.0.0.0/0", "office", "10.1.0.0/40", "guest/office")) {
             assertThat(let("10.1.0.0/16").apply(Optional.of("[IPSET management]\n" + entry + "\n")))
                     .contains("10.1.0.0/16 # holdfast");
@@ -213,7 +213,7 @@ final class FirewallEditTest {
     }
 
     @Test
-    void onlyTheLastOfTwoSetsCounts() throws EditException {
+    void lastOfDuplicateSetsWins() throws EditException {
         assertThat(let("10.1.0.0/16")
                         .apply(Optional.of("[IPSET management]\n10.0.0.0/8\n[IPSET management]\n192.0.2.1\n")))
                 .isEqualTo(
@@ -221,19 +221,19 @@ final class FirewallEditTest {
     }
 
     @Test
-    void whatSomebodyKeptOutStaysOut() {
+    void excludedAddressIsNotAdded() {
         assertThatThrownBy(() -> let("10.1.0.0/16").apply(Optional.of("[IPSET management]\n10.0.0.0/8\n!10.1.2.3\n")))
                 .hasMessageContaining("line 3 of cluster.fw, '!10.1.2.3', keeps 10.1.0.0/16 out");
     }
 
     @Test
-    void theWholeWorldIsNoEntry() {
+    void networkOfAllAddressesIsRejected() {
         assertThatThrownBy(() -> let("0.0.0.0/0").apply(Optional.empty()))
                 .hasMessageContaining("cannot hold 0.0.0.0/0");
     }
 
     @Test
-    void aRemarkCannotBecomeALine() throws EditException {
+    void commentCannotInjectLine() throws EditException {
         AddManagement edit = new AddManagement(
                 List.of(new Entry(Cidr.parse("10.1.0.5").orElseThrow(), "member pve#1\n[RULES]\nIN ACCEPT\u001b[2J")));
         String text = edit.apply(Optional.empty());
@@ -241,9 +241,9 @@ final class FirewallEditTest {
         assertThat(text).doesNotContain("\u001b");
     }
 
-    // ------------------------------------------------------------------ for any file
+    // ------------------------------------------------------------------ properties
 
-    /** Files as people write them, good and bad lines mixed. */
+    /** Generates realistic files with a mix of valid and invalid lines. */
     private static Gen<String> files() {
         Gen<String> line = Gen.of(
                 "[OPTIONS]",
@@ -283,7 +283,7 @@ final class FirewallEditTest {
                         .flatMap(ends -> Gen.booleans().map(last -> {
                             StringBuilder text = new StringBuilder();
                             for (int i = 0; i < lines.size(); i++) {
-                                // A carriage return behind a header makes it none: that is another test.
+                                // A carriage return invalidates a header, which another test covers.
                                 String end = lines.get(i).startsWith("[") ? "\n" : ends.get(i);
                                 text.append(lines.get(i)).append(i < lines.size() - 1 || last ? end : "");
                             }
@@ -301,7 +301,7 @@ final class FirewallEditTest {
     }
 
     @Test
-    void doingItTwiceDoesNoMoreThanOnce() {
+    void editIsIdempotent() {
         Property.tries(1500).forAll(files(), edits(), (text, edit) -> {
             String once = edit.apply(Optional.of(text));
             assertThat(edit.apply(Optional.of(once))).isEqualTo(once);
@@ -309,7 +309,7 @@ final class FirewallEditTest {
     }
 
     @Test
-    void everyLineOfOthersStaysInItsOrder() {
+    void otherLinesKeepTheirOrder() {
         Property.tries(1500).forAll(files(), edits(), (text, edit) -> {
             List<String> before = FirewallLines.of(Kind.CLUSTER, text).all().stream()
                     .filter(line -> !own(line, edit))
@@ -332,7 +332,7 @@ final class FirewallEditTest {
     }
 
     @Test
-    void nothingElseChangesItsMeaning() {
+    void editPreservesMeaningOfOtherLines() {
         Property.tries(1500).forAll(files(), edits(), (text, edit) -> {
             FirewallFile before = FirewallFile.parse(Kind.CLUSTER, text);
             FirewallFile after = FirewallFile.parse(Kind.CLUSTER, edit.apply(Optional.of(text)));
@@ -358,7 +358,7 @@ final class FirewallEditTest {
                     }
                 }
                 case FirewallEdit.AddRules added -> throw new IllegalStateException("not generated: it adds rules");
-                case FirewallEdit.SwitchOff off -> throw new IllegalStateException("none of them: it takes rules away");
+                case FirewallEdit.SwitchOff off -> throw new IllegalStateException("not generated: it removes rules");
             }
             assertThat(after.aliases()).isEqualTo(before.aliases());
             assertThat(texts(after.rules())).isEqualTo(texts(before.rules()));
@@ -381,7 +381,7 @@ final class FirewallEditTest {
     }
 
     @Test
-    void aRuleThatIsSwitchedOffStaysWhereItIs() throws EditException {
+    void disabledRuleStaysInPlace() throws EditException {
         String text = "[RULES]\n\n  IN ACCEPT -p tcp -dport 22 # all\nIN SSH(ACCEPT)\n\n[group web]\nIN SSH(ACCEPT)\n";
         List<String> rules = FirewallFile.parse(Kind.CLUSTER, text).rules().stream()
                 .map(FirewallFile.Rule::text)

@@ -10,7 +10,7 @@ import holdfast.checks.firewall.FirewallLines.Line;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Any {@code cluster.fw} is read; an edit of it does what it says, once, and leaves its rules alone. */
+/** Any {@code cluster.fw} can be parsed; an edit takes effect, is idempotent, and preserves the rules. */
 public final class FirewallFileFuzz {
 
     private FirewallFileFuzz() {}
@@ -24,17 +24,17 @@ public final class FirewallFileFuzz {
                             .map(Line::raw)
                             .collect(Collectors.joining())
                             .equals(text),
-                    "the lines together are the file");
+                    "the joined lines equal the file");
             try {
                 SetOption on = new SetOption(kind, "enable", "1");
                 String edited = on.apply(Optional.of(text));
                 FirewallFile after = FirewallFile.parse(kind, edited);
-                require(after.number("enable").equals(Optional.of(1L)), "the firewall is on when it was switched on");
-                require(on.apply(Optional.of(edited)).equals(edited), "what is on already stays as it is");
+                require(after.number("enable").equals(Optional.of(1L)), "the edit enables the firewall");
+                require(on.apply(Optional.of(edited)).equals(edited), "the edit is idempotent");
                 require(after.rules().size() == file.rules().size(), "no rule is lost");
                 require(after.sets().keySet().equals(file.sets().keySet()), "no set is lost");
             } catch (EditException e) {
-                require(e.getMessage() != null, "it is told why");
+                require(e.getMessage() != null, "a rejected edit has a reason");
             }
         }
     }

@@ -44,10 +44,10 @@ final class ReachTest {
         });
     }
 
-    // ------------------------------------------------------------------ without a rule
+    // ------------------------------------------------------------------ without rules
 
     @Test
-    void theNodesOwnNetworkReachesWhatManagementMay() {
+    void localNetworkReachesManagementPorts() {
         for (int port : new int[] {22, 8006, 3128, 5900, 5999, 60_000, 60_050}) {
             lets("10.1.0.77", port);
             ignores("10.1.1.77", port);
@@ -58,13 +58,13 @@ final class ReachTest {
     }
 
     @Test
-    void theInputPolicyMayLetInAll() {
+    void acceptPolicyAllowsEverything() {
         policy = InputPolicy.ACCEPT;
         lets("203.0.113.1", 22);
     }
 
     @Test
-    void theSetLetsInItsMembers() {
+    void managementSetAllowsItsMembers() {
         cluster = "[ALIASES]\noffice 10.9.0.0/16\n[IPSET management]\noffice\n2001:db8::/32\n";
         lets("10.9.1.0/24", 22);
         lets("2001:db8::7", 8006);
@@ -72,7 +72,7 @@ final class ReachTest {
     }
 
     @Test
-    void whoIsTakenOutOfTheSetIsNotInIt() {
+    void addressExcludedFromSetIsBlocked() {
         cluster = "[IPSET management]\n10.9.0.0/16\n!10.9.7.0/24\n";
         lets("10.9.1.0/24", 22);
         keeps("10.9.7.7", 22, "line 3 of cluster.fw (!10.9.7.0/24 in the IP set 'management')", true);
@@ -80,7 +80,7 @@ final class ReachTest {
     }
 
     @Test
-    void theBlacklistComesFirst() {
+    void blacklistTakesPrecedence() {
         cluster = "[IPSET blacklist]\n10.1.0.0/16\n[RULES]\nIN ACCEPT\n";
         keeps("10.1.0.77", 22, "line 2 of cluster.fw (10.1.0.0/16 in the IP set 'blacklist')", true);
     }
@@ -101,7 +101,7 @@ final class ReachTest {
                 "IN SSH(ACCEPT) -source 203.0.113.1-203.0.113.99",
                 "IN SSH(ACCEPT) -source 192.0.2.1,203.0.113.7 -log info"
             })
-    void aRuleLetsIn(String rule) {
+    void matchingAcceptRuleAllows(String rule) {
         cluster = "[RULES]\n" + rule + "\n";
         lets("203.0.113.7", 22);
     }
@@ -134,7 +134,7 @@ final class ReachTest {
                 "IN ALLOW",
                 "GROUP nowhere"
             })
-    void aRuleThatMayNotFitLetsNobodyIn(String rule) {
+    void acceptRuleThatMayNotMatchDoesNotAllow(String rule) {
         cluster = "[RULES]\n" + rule + "\n";
         ignores("203.0.113.7", 22);
     }
@@ -153,7 +153,7 @@ final class ReachTest {
                 "IN NOSUCH(DROP)                       | false",
                 "IN DROP -p 50 -source 203.0.113.0/24  | false"
             })
-    void aRuleThatMayFitKeepsOut(String rule, boolean surely) {
+    void dropRuleThatMayMatchBlocks(String rule, boolean surely) {
         host = "[RULES]\n" + rule + "\n";
         keeps("203.0.113.7", 22, "line 2 of host.fw (" + rule, surely);
     }
@@ -170,13 +170,13 @@ final class ReachTest {
                 "IN DROP -source 192.0.2.0/24",
                 "IN DROP -source 2001:db8::/32"
             })
-    void aRuleForOthersKeepsNobodyOut(String rule) {
+    void dropRuleForOtherTrafficDoesNotBlock(String rule) {
         cluster = "[RULES]\n" + rule + "\n";
         lets("10.1.0.77", 22);
     }
 
     @Test
-    void aPartOfANetworkIsNotTheWhole() {
+    void partialMatchDoesNotCoverNetwork() {
         cluster = "[RULES]\nIN ACCEPT -source 10.9.0.0/17\nIN DROP -source 10.9.200.0/24\n";
         lets("10.9.1.0/24", 22);
         keeps("10.9.0.0/16", 22, "line 3 of cluster.fw", false);
@@ -184,7 +184,7 @@ final class ReachTest {
     }
 
     @Test
-    void theFirstRuleThatFitsDecides() {
+    void firstMatchingRuleWins() {
         cluster = "[RULES]\nIN SSH(ACCEPT) -source 10.1.0.5\nIN SSH(DROP)\n";
         lets("10.1.0.5", 22);
         keeps("10.1.0.6", 22, "line 3 of cluster.fw", true);
@@ -200,7 +200,7 @@ final class ReachTest {
     }
 
     @Test
-    void aGroupStandsForItsRules() {
+    void groupExpandsToItsRules() {
         cluster = """
                 [RULES]
                 GROUP ops
@@ -213,7 +213,7 @@ final class ReachTest {
                 [IPSET office]
                 10.9.0.0/16
                 """;
-        // The set stands below the rule that names it: Proxmox leaves the rule out.
+        // The set is defined below the rule that uses it, so Proxmox VE ignores the rule.
         ignores("10.9.0.1", 22);
         keeps("10.9.0.1", 8006, "line 8 of cluster.fw", false);
         cluster = "[IPSET office]\n10.9.0.0/16\n" + cluster.replaceFirst("\\[IPSET.*\n.*\n", "");
@@ -222,7 +222,7 @@ final class ReachTest {
     }
 
     @Test
-    void anAliasMeansItsNetworkInBothFiles() {
+    void aliasResolvesInBothFiles() {
         cluster = "[ALIASES]\nOffice 10.9.0.0/16 # us\nbad  10.8.0.0/16\n[RULES]\nIN SSH(ACCEPT) -source dc/office\n";
         host = "[RULES]\nIN ACCEPT -source OFFICE -p tcp -dport 8006\nIN ACCEPT -source bad\n";
         lets("10.9.3.0/24", 22);
@@ -231,7 +231,7 @@ final class ReachTest {
     }
 
     @Test
-    void theSetMayBeNamedByARuleToo() {
+    void ruleMayReferenceManagementSet() {
         cluster = "[IPSET management]\n10.9.0.0/16\n[RULES]\nIN ACCEPT -source +management -p tcp -dport 2222\n";
         lets("10.9.0.1", 2222);
         lets("10.1.0.1", 2222);
@@ -239,15 +239,15 @@ final class ReachTest {
     }
 
     @Test
-    void sectionsThatAreNoneHoldNoRules() {
+    void invalidSectionsHaveNoRules() {
         cluster = "[RULES]\r\nIN ACCEPT\n[group 9lives]\nIN ACCEPT\n";
         ignores("203.0.113.7", 22);
     }
 
-    // ------------------------------------------------------------------ the other back end
+    // ------------------------------------------------------------------ nftables
 
     @Test
-    void nftablesAsksTheSetBeforeTheRules() {
+    void nftablesEvaluatesSetBeforeRules() {
         nftables = true;
         cluster = "[IPSET management]\n10.9.0.0/16\n[RULES]\nIN DROP\n";
         lets("10.9.0.1", 22);
@@ -256,7 +256,7 @@ final class ReachTest {
     }
 
     @Test
-    void nftablesLeavesMigrationToTheRules() {
+    void nftablesSetDoesNotCoverMigrationPorts() {
         nftables = true;
         cluster = "[IPSET management]\n10.9.0.0/16\n";
         lets("10.9.0.1", 8006);

@@ -25,7 +25,7 @@ final class FencingTest {
     private static final String MANAGED = "vm: 100\n\tstate started\n";
     private static final String STORAGES = "nfs: nas\n\nlvmthin: local-lvm\n\nzfspool: tank\n";
 
-    /** A member of three whose HA agent is active, with a guest that runs there. */
+    /** Returns one of three members, with an active HA agent and a running guest. */
     private static FakeSource member(String name, String managed, String watchdog, String disk, String replication) {
         return RecordedMember.of("quorate", name)
                 .answers("cluster.files", files("healthy", 0))
@@ -47,7 +47,7 @@ final class FencingTest {
                                 + finished());
     }
 
-    /** The status files of a genuine cluster, read this many seconds after the manager wrote its own. */
+    /** Returns the status files of a real cluster, read this many seconds after the manager wrote its status. */
     private static String files(String state, int age) {
         List<String> json =
                 status(state).lines().filter(line -> line.startsWith("{")).toList();
@@ -71,7 +71,7 @@ final class FencingTest {
                 member("pve1", MANAGED, "open\narmed\n", "nas", "").answers("cluster.files", files));
     }
 
-    /** Three members; the edit applies to what pve1, where the guest runs, says of its load. */
+    /** Runs the check on three members; the replacement applies to the load output of pve1, where the guest runs. */
     private static CheckBench withLoad(String state, String before, String after) {
         FakeSource[] members = Stream.of("pve1", "pve2", "pve3")
                 .map(name ->
@@ -94,20 +94,20 @@ final class FencingTest {
     }
 
     @Test
-    void anArmedWatchdogAndDisksThatOthersReachPass() {
+    void armedWatchdogWithSharedOrReplicatedDisksPasses() {
         on("open\narmed\n", "nas", "").passes().neverPassesUnread().detectsMutations();
         on("open\narmed\n", "tank", "local: 100-0\n\ttarget pve3\n").passes();
     }
 
     @Test
-    void withoutGuestsUnderHaThereIsNothingToFence() {
+    void clusterWithoutHaGuestsIsSkipped() {
         bench(new Fencing(), member("pve1", "", "", "local-lvm", "")).skips("HA manages no guests");
         bench(new Fencing(), member("pve1", "vm: 100\n\tstate ignored\n", "", "local-lvm", ""))
                 .skips("HA manages no guests");
     }
 
     @Test
-    void aMemberWhoseWatchdogIsHeldByNobodyIsNotGuarded() {
+    void memberWithoutArmedWatchdogFails() {
         on("", "nas", "")
                 .failsAs(Severity.HIGH, "watchdog-mux does not run on pve1")
                 .advising("on pve1: systemctl status watchdog-mux")
@@ -132,26 +132,26 @@ final class FencingTest {
     }
 
     @Test
-    void oldStatusMeansThatHaIsDead() {
+    void staleStatusMeansHaIsDown() {
         withStatus(files("healthy", 30)).passes();
         withStatus(files("healthy", 31)).fails("no HA manager (CRM) is active").showing("LRM) of pve2 is not running");
     }
 
     @Test
-    void agentWithoutItsLockGuardsNothing() {
+    void agentWithoutLockFails() {
         withStatus(files("healthy", 0).replace("\"state\":\"active\"", "\"state\":\"wait_for_agent_lock\""))
                 .fails("of pve1 does not hold its lock");
     }
 
     @Test
-    void resourceInErrorFailsAndAnUnknownStateIsUnknown() {
+    void errorStateFailsAndUnrecognizedStateIsUnknown() {
         String healthy = files("healthy", 0);
         withStatus(healthy.replace("started", "error")).fails("vm:100 on pve1 is in HA state error");
         withStatus(healthy.replace("started", "paused")).doesNotRecognize("vm:100 is 'paused'");
     }
 
     @Test
-    void rulesBridgesAndDevicesCanBindAGuestToItsNode() {
+    void rulesBridgesAndDevicesCanPinGuestToNode() {
         String pin = "node-affinity: pin\n\tnodes %s\n\tresources vm:100\n\tstrict 1\n";
         withLoad("healthy", absent("rules"), section("rules", pin.formatted("pve1")))
                 .fails("vm:100 (HA rule or group)");
@@ -176,7 +176,7 @@ final class FencingTest {
     }
 
     @Test
-    void aGuestOnALocalDiskCanBeRestartedNowhere() {
+    void guestOnLocalDiskCannotBeRecovered() {
         on("open\narmed\n", "local-lvm", "")
                 .fails("on another member: vm:100 (local-lvm) on pve1")
                 .refusesToMend("its owner's choice");
@@ -184,7 +184,7 @@ final class FencingTest {
     }
 
     @Test
-    void aMemberThatDidNotTellIsNotTakenForGuarded() {
+    void unreadableMemberIsUnknown() {
         bench(
                         new Fencing(),
                         member("pve1", MANAGED, "open\narmed\n", "nas", ""),
@@ -193,7 +193,7 @@ final class FencingTest {
     }
 
     @Test
-    void replicationJobThatNeverSucceededIsNoReplica() {
+    void replicationJobThatNeverSucceededDoesNotCount() {
         on("open\narmed\n", "tank", "local: 100-0\n\ttarget pve2\n")
                 .fails("vm:100 (tank: no up-to-date replica) on pve1")
                 .advising("pvesr status");
@@ -201,7 +201,7 @@ final class FencingTest {
     }
 
     @Test
-    void localIsoImageIsNamedWithoutTheSharedStorage() {
+    void localIsoImageIsReportedWithoutSharedStorage() {
         on("open\narmed\n", "local:iso/debian.iso,media=cdrom\nscsi1: nas", "")
                 .fails("vm:100 (ISO image in local) on pve1")
                 .advising("qm set '100' --scsi0 none,media=cdrom");

@@ -32,14 +32,14 @@ final class BootsTest {
     // ------------------------------------------------------------------ pass
 
     @Test
-    void aNodeThatStartsItsNewestKernelPasses() {
+    void bootingNewestKernelPasses() {
         on(node())
                 .passes("GRUB starts the kernel 6.8.12-11-pve, pve1 is 192.0.2.11")
                 .detectsMutations();
     }
 
     @Test
-    void theNewestKernelOnEveryBootPartitionPasses() {
+    void newestKernelOnEveryBootPartitionPasses() {
         on(node().partitions("1111-AAAA", "2222-BBBB")
                         .partition("1111-AAAA", NEW, OLD)
                         .partition("2222-BBBB", NEW))
@@ -48,7 +48,7 @@ final class BootsTest {
     }
 
     @Test
-    void whatThePersonPinnedIsWhatShouldStart() {
+    void pinnedKernelIsExpected() {
         on(node().with("pinned", OLD)
                         .starting("proxmox-" + OLD)
                         .partitions("1111-AAAA")
@@ -59,13 +59,13 @@ final class BootsTest {
     }
 
     @Test
-    void whatTheStartDoesNotWaitForMayBeMissing() {
+    void optionalFstabDevicesMayBeMissing() {
         on(node().with("fstab", "missing\tapart\tnofail\text4\tUUID=x\t/mnt/usb\nmissing\tapart\t\tswap\tUUID=y\tnone"))
                 .passes();
     }
 
     @Test
-    void aPlainHostNeedsNoAddressForItsName() {
+    void nonProxmoxHostNeedsNoAddressForItsName() {
         on(node().without("proxmox")
                         .with("hosts", "127.0.1.1")
                         .with("boot", "5 vmlinuz-6.1.0-28-amd64\n5 initrd.img-6.1.0-28-amd64")
@@ -74,16 +74,16 @@ final class BootsTest {
     }
 
     @Test
-    void aContainerHasNoKernelOfItsOwn() {
+    void containerSkipsKernelChecks() {
         on(node().with("container", "lxc").with("boot", "").with("grub", ""))
                 .passes("a container uses its host's kernel");
     }
 
     // ------------------------------------------------------------------ fail
 
-    /** "proxmox-boot-tool kernel pin" asks whether to refresh, and takes Enter for a no. */
+    /** "proxmox-boot-tool kernel pin" prompts for a refresh, and the default answer is no. */
     @Test
-    void aPinThatNeverReachedTheBootPartitionIsWrittenThere() {
+    void unappliedPinIsWrittenToBootPartition() {
         on(node().with("pinned", OLD).partitions("1111-AAAA").partition("1111-AAAA", NEW, OLD))
                 .fails("boot partition 1111-AAAA starts proxmox-*, not the kernel " + OLD)
                 .differsAfter(node().with("pinned", OLD)
@@ -96,7 +96,7 @@ final class BootsTest {
     }
 
     @Test
-    void anOutdatedBootPartitionIsFilledAgain() {
+    void outdatedBootPartitionIsRefreshed() {
         CheckBench bench = on(node().partitions("1111-AAAA", "2222-BBBB")
                 .partition("1111-AAAA", NEW, OLD)
                 .partition("2222-BBBB", OLD));
@@ -105,7 +105,7 @@ final class BootsTest {
     }
 
     @Test
-    void aCopyThatWasCutOffDoesNotStart() {
+    void truncatedCopyFails() {
         on(node().partitions("1111-AAAA").with("1111-AAAA", """
                                 7 efi/proxmox/6.8.12-11-pve/vmlinuz-6.8.12-11-pve
                                 3 efi/proxmox/6.8.12-11-pve/initrd.img-6.8.12-11-pve
@@ -117,7 +117,7 @@ final class BootsTest {
     }
 
     @Test
-    void withoutUefiOrWithSecureBootTheKernelsLieBesideGrub() {
+    void legacyAndSecureBootUseGrubLayout() {
         String files = "7 vmlinuz-6.8.12-11-pve\n7 initrd.img-6.8.12-11-pve\n";
         on(node().without("uefi")
                         .with("1111-AAAA grub", StartupNode.menu("0", NEW))
@@ -132,7 +132,7 @@ final class BootsTest {
     }
 
     @Test
-    void aBootPartitionOfADiskThatIsGoneNeedsAPerson() {
+    void missingBootPartitionRequiresManualFix() {
         on(node().partitions("1111-AAAA", "2222-BBBB")
                         .partition("1111-AAAA", NEW)
                         .without("2222-BBBB"))
@@ -142,7 +142,7 @@ final class BootsTest {
     }
 
     @Test
-    void aKernelThatGrubDoesNotKnowIsAddedToItsMenu() {
+    void kernelMissingFromGrubMenuIsAdded() {
         CheckBench bench = on(node().grub("0", OLD));
         bench.failsAs(Severity.MEDIUM, "the GRUB menu does not list the kernel 6.8.12-11-pve, only 6.8.12-9-pve");
         runs(bench, "update-grub");
@@ -151,7 +151,7 @@ final class BootsTest {
     }
 
     @Test
-    void debiansNewerKernelIsNotProxmoxs() {
+    void newerDebianKernelFails() {
         on(node().with(
                                 "boot",
                                 "7 vmlinuz-6.8.12-11-pve\n7 initrd.img-6.8.12-11-pve\n8 vmlinuz-6.12.9-amd64\n8 initrd.img-6.12.9-amd64")
@@ -162,7 +162,7 @@ final class BootsTest {
 
     @ParameterizedTest
     @CsvSource({"'', not there", "0 initrd.img-6.8.12-11-pve, empty"})
-    void aKernelWithoutItsRamDiskWasNotInstalledToTheEnd(String disk, String state) {
+    void kernelWithoutInitrdFails(String disk, String state) {
         on(node().with("boot", "7 vmlinuz-6.8.12-11-pve\n" + disk))
                 .failsAs(Severity.HIGH, "/boot/initrd.img-6.8.12-11-pve is " + state)
                 .advising("update-initramfs -c -k 6.8.12-11-pve");
@@ -173,12 +173,12 @@ final class BootsTest {
         "127.0.1.1, HIGH, pve1 means 127.0.1.1",
         "192.0.2.99, MEDIUM, which is no address of this node",
     })
-    void theNodesNameHasToMeanTheNode(String address, Severity severity, String because) {
+    void hostNameMustResolveToNodeAddress(String address, Severity severity, String because) {
         on(node().with("hosts", address)).failsAs(severity, because).advising("getent ahosts pve1");
     }
 
     @Test
-    void aNameThatOnlyAServerKnowsIsTold() {
+    void hostNameOnlyInDnsIsReported() {
         on(node().with("hosts", "").with("resolved", "192.0.2.11 STREAM pve1\n192.0.2.11 DGRAM"))
                 .failsAs(Severity.MEDIUM, "pve1 is not in /etc/hosts");
         on(node().with("hosts", "").with("resolved", "192.0.2.11 STREAM pve1").with("fallback", ""))
@@ -187,7 +187,7 @@ final class BootsTest {
     }
 
     @Test
-    void aDiskThatFstabWantsAndNobodyHasEndsInARescueShell() {
+    void missingOrUnmountedFstabDeviceFails() {
         on(node().with("fstab", "missing\tmounted\t\text4\tUUID=x\t/data"))
                 .failsAs(Severity.HIGH, "/etc/fstab wants UUID=x at /data, and it is not there");
         on(node().with("fstab", "there\tapart\t\text4\tUUID=x\t/data"))
@@ -195,13 +195,13 @@ final class BootsTest {
     }
 
     @Test
-    void networkSettingsThatWaitAreTold() {
+    void pendingNetworkChangesAreReported() {
         on(node().with("network", "other")).failsAs(Severity.MEDIUM, "/etc/network/interfaces.new");
         on(node().with("network", "same")).passes();
     }
 
     @Test
-    void aServiceThatOnlyRunsByHandIsEnabled() {
+    void runningButDisabledServiceIsEnabled() {
         CheckBench bench = on(node().service("ssh", "active", "disabled"));
         bench.failsAs(Severity.HIGH, "ssh.service is running but disabled, so it will not start at the next boot");
         runs(bench, "systemctl add-wants -q multi-user.target ssh.service");
@@ -211,7 +211,7 @@ final class BootsTest {
     }
 
     @Test
-    void aFixMendsAllOrNothing() {
+    void fixIsAllOrNothing() {
         on(node().grub("0", OLD).with("network", "other"))
                 .fails(", and 1 more")
                 .refusesToMend("which of the settings are right")
@@ -223,12 +223,12 @@ final class BootsTest {
     // ------------------------------------------------------------------ skip, unknown
 
     @Test
-    void otherBootLoadersAreNotJudged() {
+    void otherBootLoadersAreSkipped() {
         on(node().withoutLoader()).skips("other boot loaders are not judged");
     }
 
     @Test
-    void aBootPartitionThatCannotBeReadIsNoPass() {
+    void unreadableBootPartitionIsUnknown() {
         on(node().partitions("1111-AAAA", "2222-BBBB")
                         .partition("1111-AAAA", NEW)
                         .broken("2222-BBBB", "Input/output error"))
@@ -236,7 +236,7 @@ final class BootsTest {
     }
 
     @Test
-    void pinMustBeGrubsDefault() {
+    void pinnedKernelMustBeGrubDefault() {
         on(node().with("pinned", OLD))
                 .fails("GRUB starts the kernel " + NEW + ", not the kernel " + OLD)
                 .advising("kernel pin " + OLD);
@@ -244,7 +244,7 @@ final class BootsTest {
     }
 
     @Test
-    void grubOnABootPartitionNeedsAMenuThatStartsTheKernel() {
+    void grubMenuOnBootPartitionMustBootKernel() {
         StartupNode node = node().without("uefi")
                 .partitions("1111-AAAA")
                 .with("1111-AAAA", "7 vmlinuz-%1$s\n7 initrd.img-%1$s".formatted(NEW));
@@ -276,7 +276,7 @@ final class BootsTest {
     }
 
     @Test
-    void nodesAddressMustBeConfiguredAtBoot() {
+    void nodeAddressMustBeConfiguredAtBoot() {
         String bridge = "iface vmbr0 inet static\naddress 192.0.2.11/24\nbridge-ports eno1";
         on(node().with("interfaces", bridge)).fails("no interface that starts at boot has the address of pve1");
         on(node().with("interfaces", "auto vmbr0\n" + bridge.replace(".11/", ".12/")))
@@ -291,7 +291,7 @@ final class BootsTest {
     }
 
     @Test
-    void recoveryEntryAsTheDefaultFails() {
+    void recoveryEntryAsDefaultFails() {
         on(node().with("grub", StartupNode.menu("1>0", NEW).replace(NEW + "-advanced", NEW + "-recovery")))
                 .failsAs(Severity.HIGH, "GRUB boots into recovery mode");
     }

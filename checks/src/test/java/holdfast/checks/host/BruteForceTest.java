@@ -50,7 +50,11 @@ final class BruteForceTest {
         return all;
     }
 
-    /** @param fail2ban the sections of the probe; none where it is not installed */
+    /**
+     * Runs the check on a node.
+     *
+     * @param fail2ban the sections of the probe; empty if fail2ban is not installed
+     */
     private static CheckBench node(String unstopped, Map<String, String> fail2ban) {
         String state = fail2ban.entrySet().stream()
                 .map(entry -> section(entry.getKey(), entry.getValue()))
@@ -72,14 +76,14 @@ final class BruteForceTest {
     }
 
     @Test
-    void passesWithoutAnAttack() {
+    void passesWithoutAttack() {
         for (Map<String, String> state : List.of(Map.<String, String>of(), STOPPED, SET_UP)) {
             node("", state).passesThoughUnread("no failed logins in the last 24 hours");
         }
     }
 
     @Test
-    void jailCoversAllSshPortsMigrationNetworksAndTheOperatorsJails() {
+    void jailCoversSshPortsMigrationNetworksAndExistingJails() {
         node(
                         ATTACK + "api\t2001:db8::9\t1795390000\n",
                         with(STOPPED, Map.of("configured", "recidive\t\t\nsshd\t\t\n", "networks", "10.9.0.1/24")))
@@ -122,12 +126,12 @@ final class BruteForceTest {
     }
 
     @Test
-    void attackThatRunningJailsMissedIsNotHiddenByAnotherRestart() {
+    void attackMissedByRunningJailsIsNotHiddenByRestart() {
         node("ssh\t203.0.113.9\t1795392000\n", SET_UP).refusesToMend("did not stop 203.0.113.9");
     }
 
     @Test
-    void outdatedJailFailsWithoutAnAttack() {
+    void outdatedJailFailsWithoutAttack() {
         node("", with(STOPPED, Map.of("outdated", Fail2ban.OUTDATED_JAIL)))
                 .fails("is an outdated fail2ban jail")
                 .mendedBy(steps -> {});

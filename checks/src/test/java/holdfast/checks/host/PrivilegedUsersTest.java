@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class PrivilegedUsersTest {
 
-    /** An account's line, and after "|" each of its sudo rules. */
+    /** An account line, followed by its sudo rules, each after a "|". */
     private static final String ROOT = "root;0;/bin/bash;set;0;0;1;;;;-1";
 
     private static final String OPS = "ops;1000;/bin/bash;locked;0;0;0;;;;-1|root;-;shell;ALL";
@@ -54,14 +54,14 @@ final class PrivilegedUsersTest {
     }
 
     @Test
-    void rootAndThisRunsUserMay() {
+    void rootLoginUserAndApprovedUsersPass() {
         on(ROOT, OPS).passes("accounts with root access: root, ops").neverPassesUnread();
         on(ROOT, OPS, ANNA).under("host: { root_users: [anna] }").passes();
         on(ROOT, OPS, ANNA).under("sshd: { break_glass: [anna] }").passes();
     }
 
     @Test
-    void whereNobodyIsNamedItIsForAPersonToSay() {
+    void fixIsRefusedWithoutApprovedUsers() {
         on(ROOT, OPS, ANNA)
                 .failsAs(Severity.MEDIUM, "anna can become root with sudo")
                 .refusesToMend("the policy does not list the accounts that may become root")
@@ -69,7 +69,7 @@ final class PrivilegedUsersTest {
     }
 
     @Test
-    void whoIsNotAmongTheNamedIsLockedAndKeepsHisOldDay() {
+    void unapprovedUserIsExpiredAndUndoRestoresDate() {
         on(ROOT, OPS, ANNA)
                 .under("host: { root_users: [otto] }")
                 .failsAs(Severity.HIGH, "anna can become root with sudo")
@@ -89,12 +89,12 @@ final class PrivilegedUsersTest {
             root;0;/bin/sh;set;0;0;1;anna otto;;;-1   | MEDIUM   | root has the same password as anna, otto
             ci;1001;;locked;1;0;1;;docker disk;;-1    | MEDIUM   | ci is in the group docker, disk, which is equivalent to root
             """)
-    void eachWayToRootIsNamed(String account, Severity severity, String why) {
+    void eachFormOfRootAccessIsReported(String account, Severity severity, String why) {
         on(account).failsAs(severity, why);
     }
 
     @Test
-    void sudoCommandCountsUnlessItIsExempt() {
+    void sudoCommandCountsUnlessExempt() {
         on(ROOT, USER + "root;-;command;/usr/bin/pvesh|root;-;harmless;/usr/bin/id")
                 .fails("eve has sudo rules that count as root access: /usr/bin/pvesh")
                 .advising("host.accepted_sudo_commands");
@@ -103,13 +103,13 @@ final class PrivilegedUsersTest {
     }
 
     @Test
-    void sudoAsAnotherUserCountsWhereThatUserHasRootAccess() {
+    void sudoAsAnotherUserCountsIfThatUserHasRootAccess() {
         on(ROOT, OPS, USER + "ops;-;command;ALL").fails("ALL as ops");
         on(ROOT, OPS, USER + "www-data;-;command;ALL").passes();
     }
 
     @Test
-    void fixNeverExpiresASystemAccount() {
+    void fixNeverExpiresSystemAccount() {
         on(ROOT, ANNA, "monitor;1003;;locked;0;0;1;;;;-1|root;-;shell;ALL")
                 .under("host: { root_users: [otto] }")
                 .showing("monitor can become root with sudo, without a password")
@@ -117,26 +117,26 @@ final class PrivilegedUsersTest {
     }
 
     @Test
-    void anAccountThatHasExpiredOpensNothing() {
+    void expiredAccountIsIgnored() {
         on(ROOT, ANNA.replace("set;0", "set;1")).passes();
     }
 
     @Test
-    void aPasswordIsForItsOwnerToChoose() {
+    void fixNeverSetsPassword() {
         on("anna;1001;/bin/sh;empty;0;0;0;;;;-1")
                 .refusesToMend("passwords must be set by the account's owner")
                 .advising("passwd 'anna'");
     }
 
     @Test
-    void aDirectorysUserIsLockedWhereHeIsKept() {
+    void directoryUserIsNotLockedLocally() {
         on(ROOT, ANNA.replace("set", "unknown"))
                 .under("host: { root_users: [otto] }")
                 .refusesToMend("anna is not a local account");
     }
 
     @Test
-    void whatNobodyAnsweredIsUnknownAndHidesNoFailure() {
+    void incompleteDataIsUnknownButHidesNoFailure() {
         on(ROOT, ANNA.replace("shell", "unrecognized")).cannotTell("the sudo rules of anna are not known");
         bench(new PrivilegedUsers(), says(1, ROOT)).cannotTell("the list of accounts is incomplete");
         bench(new PrivilegedUsers(), says(1, ROOT, ANNA)).fails("anna can become root");

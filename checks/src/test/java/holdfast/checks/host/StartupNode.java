@@ -8,7 +8,9 @@ import holdfast.testkit.FakeSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What {@code startup.pl} and systemd say of a node; one of Proxmox VE that starts by GRUB and is well, unless told otherwise. */
+/**
+ * Builds the output of {@code startup.pl} and systemd. The default is a healthy Proxmox VE node that boots with GRUB.
+ */
 final class StartupNode {
 
     private String starts = "proxmox-*";
@@ -49,7 +51,7 @@ final class StartupNode {
         return this;
     }
 
-    /** A file that is not there. */
+    /** Marks a file as missing. */
     StartupNode without(String section) {
         sections.put(section, absent(section));
         return this;
@@ -59,7 +61,7 @@ final class StartupNode {
         return with("grub", menu(choice, kernels));
     }
 
-    /** The first kernel, then a submenu with all of them. */
+    /** Returns a GRUB menu with the first kernel, followed by a submenu with all kernels. */
     static String menu(String choice, String... kernels) {
         String entry = "menuentry Linux %1$s\tgnulinux-%2$s-x\nlinux %1$s\ninitrd %1$s\nend\n";
         StringBuilder menu = new StringBuilder("default ${next_entry}\ndefault " + choice + "\n")
@@ -71,7 +73,7 @@ final class StartupNode {
         return menu + "end\n";
     }
 
-    /** It starts from these partitions; what each holds is a section of its name. */
+    /** Sets the boot partitions; the content of each is a section with its name. */
     StartupNode partitions(String... names) {
         sections.remove("grub");
         return with("partitions", String.join("\n", names));
@@ -88,13 +90,13 @@ final class StartupNode {
         return this;
     }
 
-    /** What systemd-boot starts from each partition; {@code proxmox-*} is its newest kernel. */
+    /** Sets the systemd-boot default entry of each partition; {@code proxmox-*} selects the newest kernel. */
     StartupNode starting(String entry) {
         starts = entry;
         return this;
     }
 
-    /** A partition as proxmox-boot-tool fills it for UEFI. */
+    /** Adds a partition as proxmox-boot-tool populates it for UEFI. */
     StartupNode partition(String name, String... kernels) {
         StringBuilder files = new StringBuilder("30 loader/loader.conf\n0 default %s\n".formatted(starts));
         for (String kernel : kernels) {

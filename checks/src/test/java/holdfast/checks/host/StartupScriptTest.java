@@ -58,7 +58,7 @@ final class StartupScriptTest {
 
     @ParameterizedTest
     @CsvSource({"0", "1", "7", "removed>entry", "${saved_entry}"})
-    void defaultThatResolvesToTheNewestKernelPasses(String choice) throws Exception {
+    void defaultResolvingToNewestKernelPasses(String choice) throws Exception {
         grubDefault(choice);
         check().passes("GRUB starts the kernel 6.8.12-11-pve");
     }
@@ -69,7 +69,7 @@ final class StartupScriptTest {
         "'Advanced options for Proxmox VE GNU/Linux>Proxmox VE GNU/Linux, with Linux 6.8.12-9-pve'",
         "gnulinux-advanced-6d1e0f9a>gnulinux-6.8.12-9-pve-advanced-6d1e0f9a"
     })
-    void selectedKernelIsTheOneThatIsChecked(String choice) throws Exception {
+    void selectedKernelIsChecked(String choice) throws Exception {
         grubDefault(choice);
         check().fails("/boot/initrd.img-6.8.12-9-pve is not there");
         grubDefault("${saved_entry}");
@@ -78,7 +78,7 @@ final class StartupScriptTest {
     }
 
     @Test
-    void defaultWithoutAKernelFailsAndAVariableIsUnknown() throws Exception {
+    void defaultWithoutKernelFailsAndVariableIsUnknown() throws Exception {
         node().file("/boot/grub/custom.cfg", "menuentry 'Setup' --id uefi-firmware {\n\tfwsetup\n}\n");
         grubDefault("uefi-firmware");
         check().fails("GRUB starts the entry 'Setup'");
@@ -87,7 +87,7 @@ final class StartupScriptTest {
     }
 
     @Test
-    void otherHostNameFails() throws Exception {
+    void changedHostNameFails() throws Exception {
         node().file("/etc/hostname", "pve-new\n");
         check().fails("/etc/hostname has the name pve-new");
     }

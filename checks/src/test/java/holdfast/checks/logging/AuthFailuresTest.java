@@ -29,14 +29,14 @@ final class AuthFailuresTest {
     }
 
     @Test
-    void aFewFailuresArePeopleWhoMistype() {
+    void failuresWithinLimitPass() {
         bench(new AuthFailures(), told(row("ssh", "root", "192.0.2.7", 50), ""), told("", ""))
                 .passes("at most 50 failed logins from one address or for one user in a day")
                 .neverPassesUnread();
     }
 
     @Test
-    void whoGoesFromMemberToMemberIsCountedOnAll() {
+    void failuresAreSummedAcrossMembers() {
         bench(
                         new AuthFailures(),
                         told(row("ssh", "-", "203.0.113.9", 30), ""),
@@ -49,7 +49,7 @@ final class AuthFailuresTest {
     }
 
     @Test
-    void oneUserFromManyAddressesAndATokenAreGuessingToo() {
+    void failuresPerUserAndForTokensAreCounted() {
         bench(
                         new AuthFailures(),
                         told(row("ssh", "root", "203.0.113.9", 8) + row("ssh", "root", "203.0.113.10", 8), ""))
@@ -60,13 +60,13 @@ final class AuthFailuresTest {
     }
 
     @Test
-    void aPasswordAcceptedAfterManyIsCritical() {
+    void successfulLoginAfterManyFailuresIsCritical() {
         bench(new AuthFailures(), told("", "root\t203.0.113.9\t1795390000\t42"))
                 .failsAs(Severity.CRITICAL, "root on pve1 from 203.0.113.9, after 42 failures within an hour");
     }
 
     @Test
-    void whatAMemberDoesNotTellHidesNoFailure() {
+    void unreachableMemberDoesNotHideFailure() {
         FakeSource silent = new FakeSource().silent(LOG, "it did not answer");
         bench(new AuthFailures(), told("", ""), silent).cannotTell("pve2: it did not answer");
         bench(new AuthFailures(), told(row("ssh", "-", "203.0.113.9", 60), ""), silent)

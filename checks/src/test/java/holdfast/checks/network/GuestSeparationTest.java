@@ -44,7 +44,7 @@ final class GuestSeparationTest {
             "nodelist": {"pve1": {"id": 1, "online": 1, "ip": "172.29.77.11"}, "pve2": {"id": 2, "online": 1, "ip": "172.29.77.12"}}}
             """;
 
-    /** Without two rules that accept any address. */
+    /** The recorded rules, without the two that accept any address. */
     private static final String FIREWALL = Transcripts.read("firewall-on/iptables-save.stdout")
             .replaceAll("(?m)^-A PVEFW-HOST-IN -p tcp -m tcp --dport (22|8006) -j RETURN\n", "");
 
@@ -72,23 +72,23 @@ final class GuestSeparationTest {
                                         + finished()));
     }
 
-    /** Everybody on a link has such an address: rules for it name nobody. */
+    /** Every host on a link has a link-local address, so such a rule restricts nothing. */
     @Test
-    void aRuleForLinkLocalAddressesLetsEveryGuestIn() {
+    void linkLocalRuleAllowsEveryGuest() {
         rules = section("iptables", "*filter\n:INPUT DROP [0:0]\nCOMMIT\n")
                 + section("ip6tables", "*filter\n:INPUT DROP [0:0]\n-A INPUT -s fe80::/10 -j ACCEPT\nCOMMIT\n");
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\n").failsAs(Severity.LOW, "guests on vmbr0 can reach 22 (sshd)");
     }
 
-    /** SDN's VLANs on Open vSwitch are bridges of the kernel with a port of the switch. */
+    /** SDN VLANs on Open vSwitch are Linux bridges with a port on the switch. */
     @Test
-    void whatLeavesByAPortOfOpenVSwitchIsNotFollowed() {
+    void trafficThroughOpenVswitchPortIsUnknown() {
         node("bridge net10 0\nport ln_net10 net10\novs ln_net10\nnic tap100i0 tap100i0 net10\n")
                 .cannotTell("could not trace traffic through ln_net10");
     }
 
     @Test
-    void guestsAndNodeOnOneBridgeWithoutAFirewall() {
+    void sharedBridgeWithoutFirewallFails() {
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\nnic veth101i0 veth101i0 vmbr0\n")
                 .failsAs(
                         Severity.MEDIUM,
@@ -112,7 +112,7 @@ final class GuestSeparationTest {
     }
 
     @Test
-    void guestInTheNetworkThatTheFirewallAllowsIsALowFinding() {
+    void guestInAllowedNetworkIsLow() {
         firewall("", "172.29.77.0/24");
         node(BRIDGES + "nic tap100i0 fwpr100p0 vmbr0\n")
                 .failsAs(
@@ -126,7 +126,7 @@ final class GuestSeparationTest {
     void firewallThatAllowsSingleHostsPasses() {
         firewall("", "172.29.77.11", "172.29.77.12");
         node(BRIDGES + "nic tap100i0 fwpr100p0 vmbr0\n").passes("unless a guest takes an address in 172.29.77.11");
-        // Whatever Open vSwitch does with their frames.
+        // The result does not depend on how Open vSwitch forwards the frames.
         node(BRIDGES + "nic tap100i0 tap100i0 ovs-system\n").passes("rules block guests");
     }
 
@@ -152,7 +152,7 @@ final class GuestSeparationTest {
     }
 
     @Test
-    void aRuleThatLetsEverybodyInIsNone() {
+    void ruleForAnyAddressDoesNotSeparateGuests() {
         rules = section(
                 "iptables",
                 "*filter\n:INPUT DROP [0:0]\n-A INPUT -p tcp -m tcp --dport 8006 -j ACCEPT\n-A INPUT -s 172.29.77.0/24 -p tcp -m tcp --dport 22 -j ACCEPT\nCOMMIT\n");
@@ -160,7 +160,7 @@ final class GuestSeparationTest {
     }
 
     @Test
-    void aRuleThatIsNotUnderstoodIsNoAnswer() {
+    void unrecognizedRuleIsUnknown() {
         rules = NO_IPV6
                 + section(
                         "iptables",
@@ -169,14 +169,14 @@ final class GuestSeparationTest {
     }
 
     @Test
-    void rulesForIpv4AloneLeaveTheOtherWay() {
+    void ipv4OnlyRulesLeaveIpv6Open() {
         rules = section("iptables", "*filter\n:INPUT DROP [0:0]\nCOMMIT\n");
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\n")
                 .failsAs(Severity.LOW, "through the node's IPv6 link-local address");
     }
 
     @Test
-    void aBridgeWithoutAnAddressHasOneAllTheSame() {
+    void bridgeWithoutAddressIsReachableOverLinkLocal() {
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr1\n")
                 .failsAs(
                         Severity.LOW,
@@ -187,7 +187,7 @@ final class GuestSeparationTest {
     }
 
     @Test
-    void aGuestInTheNodesVlan() {
+    void guestInNodeVlanFails() {
         String vlans = "bridge vmbr0 1\nvlan eno2 10 vmbr0\nnic tap100i0 tap100i0 vmbr0\n";
         rules = section(
                 "vlans",
@@ -198,7 +198,7 @@ final class GuestSeparationTest {
     }
 
     @Test
-    void openVswitchIsUnknownAndHidesNothing() {
+    void openVswitchIsUnknownButHidesNoFailure() {
         String ovs = BRIDGES + "nic tap100i0 tap100i0 ovs-system\n";
         node(ovs).cannotTell("tap100i0 is plugged into ovs-system");
         node(ovs + "nic tap101i0 tap101i0 vmbr0\n").fails("guests on vmbr0 can reach");
@@ -210,7 +210,7 @@ final class GuestSeparationTest {
     }
 
     @Test
-    void withoutGuestsThereIsNobodyToKeepOut() {
+    void nodeWithoutGuestsIsSkipped() {
         node("").skips("no running guest on this node has a network device");
     }
 }

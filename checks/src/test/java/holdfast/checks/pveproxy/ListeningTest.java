@@ -63,72 +63,72 @@ final class ListeningTest {
     // ------------------------------------------------------------------ pass
 
     @Test
-    void anApiThatAsksForATicketPasses() {
+    void respondingApiPasses() {
         on(api()).passes("pveproxy responds on port 8006 over TLS (200 OK)").neverPassesUnread();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0", "[::]"})
-    void theOtherWildcardsPassToo(String address) {
+    void otherWildcardAddressesPass(String address) {
         on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", address + ":8006")))
                 .passes();
     }
 
     @Test
-    void theAddressOfListenIpPasses() {
+    void listenIpAddressPasses() {
         on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "192.0.2.1:8006"))
                         .settings("LISTEN_IP=\"192.0.2.1\""))
                 .passes();
     }
 
     @Test
-    void listenIpIsReadAsTheShellReadsIt() {
+    void listenIpIsParsedWithShellSyntax() {
         on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "192.0.2.1:8006"))
                         .settings("LISTEN_IP=\"192.0.2.1\" # the management address"))
                 .passes();
     }
 
     @Test
-    void theAddressesOfThePolicyPass() {
+    void policyAddressesPass() {
         on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "192.0.2.1:8006")))
                 .under("pveproxy: { addresses: [192.0.2.1] }")
                 .passes();
     }
 
     @Test
-    void aServiceThatWasRestartedLongAgoPasses() {
+    void serviceRestartedLongAgoPasses() {
         on(api(), unit("pveproxy", "loaded", "active", "running", 7, 4000), unit("pvedaemon"))
                 .passes();
     }
 
-    // ------------------------------------------------------------------ who holds the port
+    // ------------------------------------------------------------------ listening process
 
     @Test
-    void aForeignProcessOnThePortFails() {
+    void otherProcessOnPortFails() {
         on(api().listeners("LISTEN 0 511 *:8006 *:* users:((\"nginx\",pid=77,fd=6))"))
                 .fails("port 8006 is in use by nginx instead of pveproxy")
                 .showing("*:8006 held by nginx");
     }
 
     @Test
-    void aForeignProcessBesidePveproxyFails() {
+    void otherProcessAlongsidePveproxyFails() {
         on(api().listeners(ApiAnswer.PVEPROXY
                         + "\nLISTEN 0 511 192.0.2.1:8006 0.0.0.0:* users:((\"socat\",pid=78,fd=5))"))
                 .fails("port 8006 is held by socat");
     }
 
     @Test
-    void aHolderThatIsNotToldIsNotAPass() {
+    void unidentifiedListenerIsUnknown() {
         on(api().listeners("LISTEN 0 4096 *:8006 *:*"))
                 .cannotTell("ss did not report which process listens on port 8006");
     }
 
     @Test
-    void nothingOnThePortFails() {
+    void noListenerFails() {
         on(api().listeners("")).fails("nothing listens on port 8006 although pveproxy is active");
     }
 
-    // ------------------------------------------------------------------ where it listens
+    // ------------------------------------------------------------------ listen address
 
     @Test
     void loopbackOnlyFails() {
@@ -138,43 +138,43 @@ final class ListeningTest {
     }
 
     @Test
-    void aListenIpThatWasNotTakenUpFails() {
+    void unappliedListenIpFails() {
         on(api().settings("LISTEN_IP=192.0.2.1"))
                 .fails("pveproxy listens on * instead of 192.0.2.1 (LISTEN_IP in /etc/default/pveproxy)")
                 .advising("systemctl restart pveproxy");
     }
 
     @Test
-    void anAddressThatNobodyAskedForFails() {
+    void unexpectedListenAddressFails() {
         on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "192.0.2.1:8006")))
                 .fails("pveproxy listens on 192.0.2.1 instead of all addresses");
         on(api()).under("pveproxy: { addresses: [192.0.2.1] }").fails("pveproxy listens on * instead of 192.0.2.1");
     }
 
-    // ------------------------------------------------------------------ the services
+    // ------------------------------------------------------------------ services
 
     @Test
-    void aStoppedPveproxyFails() {
+    void stoppedPveproxyFails() {
         on(api().listeners(""), unit("pveproxy", "loaded", "inactive", "dead", 0, 0), unit("pvedaemon"))
                 .fails("pveproxy.service is inactive (dead)")
                 .advising("systemctl enable --now pveproxy");
     }
 
     @Test
-    void aFailedPvedaemonFailsThoughThePortAnswers() {
+    void failedPvedaemonFailsEvenIfPortResponds() {
         on(api(), unit("pveproxy"), unit("pvedaemon", "loaded", "failed", "failed", 0, 0))
                 .fails("pvedaemon.service is failed (failed)");
     }
 
     @Test
-    void aMaskedServiceIsToldWithTheWayBack() {
+    void maskedServiceFailsWithUnmaskAdvice() {
         on(api().listeners(""), unit("pveproxy", "masked", "inactive", "dead", 0, 0), unit("pvedaemon"))
                 .fails("masked")
                 .advising("systemctl unmask pveproxy");
     }
 
     @Test
-    void aServiceThatRestartsAgainAndAgainFails() {
+    void restartLoopFails() {
         on(api(), unit("pveproxy", "loaded", "active", "running", 12, 20), unit("pvedaemon"))
                 .fails("pveproxy restarts again and again");
         on(api().listeners(""), unit("pveproxy", "loaded", "activating", "auto-restart", 4, 0), unit("pvedaemon"))
@@ -182,7 +182,7 @@ final class ListeningTest {
     }
 
     @Test
-    void whoeverTookThePortOfAStoppedPveproxyIsNamed() {
+    void processUsingPortOfStoppedPveproxyIsReported() {
         on(
                         api().listeners("LISTEN 0 5 0.0.0.0:8006 0.0.0.0:* users:((\"python3\",pid=9,fd=3))"),
                         unit("pveproxy", "loaded", "failed", "failed", 5, 0),
@@ -191,14 +191,14 @@ final class ListeningTest {
     }
 
     @Test
-    void aServiceThatSystemdDoesNotKnowIsNotAPass() {
+    void serviceMissingFromSystemdOutputIsUnknown() {
         on(api(), unit("pveproxy")).cannotTell("systemd did not report the state of pvedaemon.service");
     }
 
-    // ------------------------------------------------------------------ what it answers
+    // ------------------------------------------------------------------ responses
 
     @Test
-    void anErrorOfTheServerFails() {
+    void serverErrorFails() {
         on(api().http("500 ipcc_send_rec[1] failed: Connection refused"))
                 .fails("the API answers with 500 ipcc_send_rec[1] failed: Connection refused");
     }
@@ -209,14 +209,14 @@ final class ListeningTest {
     }
 
     @Test
-    void aHandshakeThatNeverFinishesFails() {
+    void incompleteHandshakeFails() {
         on(new ApiAnswer().tls("CONNECTED(00000003)"))
                 .fails("port 8006 accepts connections, but the TLS handshake does not complete: no response within 9 s")
                 .advising("openssl x509 -in /etc/pve/local/pveproxy-ssl.pem");
     }
 
     @Test
-    void aHandshakeThatIsRefusedFails() {
+    void rejectedHandshakeFails() {
         on(new ApiAnswer()
                         .tls(
                                 "CONNECTED(00000003)\n4017:error:0A000410:SSL routines:ssl3_read_bytes:sslv3 alert handshake failure"))
@@ -224,20 +224,20 @@ final class ListeningTest {
     }
 
     @Test
-    void anApiThatShakesHandsAndThenSaysNothingFails() {
+    void missingHttpResponseAfterHandshakeFails() {
         on(new ApiAnswer().tls("CONNECTED(00000003)\n" + CERTIFICATE))
                 .fails("port 8006 speaks TLS, but no answer came to a request")
                 .advising("timeout 5 ls /etc/pve");
     }
 
     @Test
-    void aConnectionThatIsRefusedFails() {
+    void refusedConnectionFails() {
         on(new ApiAnswer().tls("connect:errno=111"))
                 .fails("cannot connect to port 8006 on 127.0.0.1: connect:errno=111");
     }
 
     @Test
-    void aNodeThatIsToldToTurnItselfAwayIsNotAPass() {
+    void accessListThatRejectsNodeItselfIsUnknown() {
         on(new ApiAnswer()
                         .tls("CONNECTED(00000003)\nwrite:errno=104")
                         .settings("ALLOW_FROM=\"10.0.0.0/8\"\nDENY_FROM=\"all\"\nPOLICY=\"allow\""))
@@ -247,13 +247,13 @@ final class ListeningTest {
     }
 
     @Test
-    void aListOfAllowedAddressesAloneRestrictsNothing() {
+    void allowFromAloneRestrictsNothing() {
         on(new ApiAnswer().tls("CONNECTED(00000003)\nwrite:errno=104").settings("ALLOW_FROM=10.0.0.0/8"))
                 .fails("TLS does not finish");
     }
 
     @Test
-    void aNodeWithoutSsIsNotAPass() {
+    void missingSsIsUnknown() {
         bench(
                         new Listening(),
                         new FakeSource()
@@ -262,9 +262,11 @@ final class ListeningTest {
                 .cannotTell("ss is not installed");
     }
 
-    // ------------------------------------------------------------------ the fix
+    // ------------------------------------------------------------------ fix
 
-    /** In a state other than "enabled", and, below a mask, wanted by the boot or not. */
+    /**
+     * Returns a stopped pveproxy with this unit file state; {@code wanted} is whether it is enabled underneath a mask.
+     */
     private static CheckBench stopped(String active, String unitFile, boolean wanted) {
         String load = unitFile.startsWith("masked") ? "masked" : "loaded";
         String pveproxy = unit("pveproxy", load, active, "dead", 0, 0)
@@ -284,7 +286,7 @@ final class ListeningTest {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            # found                        what is done                                what takes it back
+            # found                        fix                                                                        undo
             inactive, enabled,        true,  systemctl start P,                                                               systemctl enable -q P && systemctl stop P
             inactive, disabled,       false, systemctl enable -q P && systemctl start P,                                      systemctl disable -q P && systemctl stop P
             inactive, masked,         true,  systemctl unmask -q P && systemctl start P,                                      systemctl enable -q P && systemctl stop P && systemctl mask -q P
@@ -293,7 +295,7 @@ final class ListeningTest {
             failed,   enabled,        true,  systemctl reset-failed P && systemctl start P,                                   systemctl enable -q P && systemctl stop P
             inactive, static,         false, systemctl start P,                                                               systemctl stop P
             """)
-    void aServiceIsStartedAndTakenBackToWhatItWas(
+    void fixStartsServiceAndUndoRestoresPreviousState(
             String active, String unitFile, boolean wanted, String command, String undo) {
         stopped(active, unitFile, wanted)
                 .mendedBy(steps -> assertThat(steps.changes())
@@ -306,7 +308,7 @@ final class ListeningTest {
     }
 
     @Test
-    void theStartMayWaitForQuorum() {
+    void serviceStartMayWaitForQuorum() {
         stopped("inactive", "enabled", true).mendedBy(steps -> {
             assertThat(steps.settle()).isEqualTo(Duration.ofSeconds(100));
             assertThat(steps.notes()).anySatisfy(note -> assertThat(note).contains("93 seconds"));
@@ -326,7 +328,7 @@ final class ListeningTest {
     }
 
     @Test
-    void anotherProgramOnThePortIsNamedAndLeft() {
+    void fixIsRefusedIfAnotherProgramUsesPort() {
         on(api().listeners("LISTEN 0 511 *:8006 *:* users:((\"nginx\",pid=77,fd=6))"))
                 .refusesToMend("port 8006 is held by nginx (pid 77)");
         on(
@@ -337,7 +339,7 @@ final class ListeningTest {
     }
 
     @Test
-    void whatKeepsAServiceFromServingIsNotGuessed() {
+    void fixIsRefusedIfCauseIsUnknown() {
         on(api(), unit("pveproxy", "loaded", "active", "running", 12, 20), unit("pvedaemon"))
                 .refusesToMend("pveproxy ends again and again by itself");
         on(api().listeners("")).refusesToMend("listens nowhere");
@@ -349,13 +351,13 @@ final class ListeningTest {
     }
 
     @Test
-    void aServiceOnItsWayIsNotPushed() {
+    void fixIsRefusedWhileServiceIsActivating() {
         on(api().listeners(""), unit("pveproxy", "loaded", "activating", "start-pre", 0, 0), unit("pvedaemon"))
                 .refusesToMend("pveproxy is activating at this moment");
     }
 
     @Test
-    void aServiceThatDoesNotExistIsNotStarted() {
+    void fixIsRefusedIfServiceDoesNotExist() {
         on(api().listeners(""), unit("pveproxy", "not-found", "inactive", "dead", 0, 0), unit("pvedaemon"))
                 .refusesToMend("pveproxy.service does not exist");
     }

@@ -34,7 +34,11 @@ final class TlsTest {
         return on(answer, CERTIFICATE);
     }
 
-    /** @param disk the certificate that a reload reads */
+    /**
+     * Runs the check on an API response.
+     *
+     * @param disk the certificate that a reload would read
+     */
     private static CheckBench on(ApiAnswer answer, String disk) {
         return bench(
                 new Tls(),
@@ -48,7 +52,7 @@ final class TlsTest {
     }
 
     @Test
-    void whatRefusesBothHandshakesPasses() {
+    void rejectingBothWeakHandshakesPasses() {
         on(api()).passesThoughUnread("port 8006 rejects TLS 1.1 and older, and cipher suites without forward secrecy");
         on(api().outdated(
                                 "error:0A00042E:SSL routines:ssl3_read_bytes:tlsv1 alert protocol version:SSL alert number 70")
@@ -57,20 +61,20 @@ final class TlsTest {
     }
 
     @Test
-    void whatIsAcceptedIsNamed() {
+    void acceptedProtocolAndCipherAreReported() {
         on(api().outdated(OLD)).fails("port 8006 accepts TLSv1.1 with ECDHE-RSA-AES256-SHA");
         on(api().staticKey(STATIC).settings("CIPHERS=\"HIGH\""))
                 .fails("port 8006 accepts TLSv1.2 with AES256-GCM-SHA384, which has no forward secrecy")
                 .showing("/etc/default/pveproxy: CIPHERS=\"HIGH\"");
         on(api().outdated(OLD).staticKey(STATIC)).fails("ECDHE-RSA-AES256-SHA, and TLSv1.2 with");
-        // A server that knows nothing newer does not even show its certificate.
+        // A server that supports nothing newer does not even send its certificate.
         on(api().tls("error:0A00042E:SSL routines:ssl3_read_bytes:tlsv1 alert protocol version")
                         .outdated(ApiAnswer.accepted("TLSv1", "ECDHE-RSA-AES256-SHA")))
                 .fails("port 8006 accepts TLSv1 with");
     }
 
     @Test
-    void aClientThatCouldNotAskSaysNothingOfTheServer() {
+    void clientSideFailureIsUnknown() {
         on(api().outdated("error:0A0000BF:SSL routines:tls_setup_handshake:no protocols available"))
                 .cannotTell("no protocols available");
         on(api().staticKey("")).cannotTell("openssl could not try it");
@@ -79,7 +83,7 @@ final class TlsTest {
     }
 
     @Test
-    void theFixLeavesTheListToProxmox() {
+    void fixRestoresProxmoxDefaultCiphers() {
         on(api().staticKey(STATIC))
                 .mendedBy(steps -> assertThat(steps.changes()).containsExactly(Tls.ACCEPTED, ApiEndpoint.RELOAD));
         on(api().staticKey(STATIC).settings("CIPHERS=HIGH")).mendedBy(steps -> {
@@ -95,14 +99,14 @@ final class TlsTest {
                 .refusesToMend("port 8006 is held by nginx");
     }
 
-    // ------------------------------------------------------------------ the edit
+    // ------------------------------------------------------------------ file edit
 
     private static String edited(String text) throws EditException {
         return new DefaultCiphers().apply(Optional.of(text));
     }
 
     @Test
-    void otherLinesStay() throws EditException {
+    void otherLinesArePreserved() throws EditException {
         assertThat(edited(
                         "# ours\nALLOW_FROM=\"10.0.0.0/8\"\nCIPHERS=\"HIGH\" # old\nexport CIPHERS=ALL\nPOLICY=deny\n"))
                 .isEqualTo(
@@ -110,7 +114,7 @@ final class TlsTest {
     }
 
     @Test
-    void withoutSuchALineNothingChanges() throws EditException {
+    void fileWithoutCiphersLineIsUnchanged() throws EditException {
         assertThat(new DefaultCiphers().apply(Optional.empty())).isEmpty();
         assertThat(edited("CIPHERSUITES=X\n#CIPHERS=ALL\nPOLICY=deny"))
                 .isEqualTo("CIPHERSUITES=X\n#CIPHERS=ALL\nPOLICY=deny");
@@ -124,7 +128,7 @@ final class TlsTest {
                 "CIPHERS=HIGH; POLICY=deny",
                 "CIPHERS=A POLICY=deny"
             })
-    void whatIsMoreThanOneValueIsLeftToAPerson(String text) {
+    void complexCiphersLineIsRejected(String text) {
         assertThatThrownBy(() -> edited(text)).isInstanceOf(EditException.class);
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class AllowedTest {
 
     @Test
-    void listsThatWouldHoldAScanUpAreNotLookedThrough() {
+    void oversizedListsAreRejected() {
         String name = "a".repeat(20_000);
         for (String keyword : List.of("denygroups", "allowusers")) {
             assertThatThrownBy(() -> Allowed.in(Map.of(keyword, "*" + name + "b"), name, "192.0.2.1", List.of(name)))

@@ -27,7 +27,7 @@ final class AuthorizedKeysTest {
     private static final String PVE2 = key("RSA", 2048, "SHA256:pve2", "member", "root@pve2");
     private static final String OWN = key("ED25519", 256, MINE, "", "me@desk");
 
-    /** The members' keys and this run's in root's file, and these. */
+    /** Returns a node whose root key file has the members' keys, the controller's key, and these. */
     private static SshdNode with(String... more) {
         return new SshdNode().keys("root", SHARED, "read\t-", PVE1, PVE2, OWN, String.join("\n", more));
     }
@@ -51,12 +51,12 @@ final class AuthorizedKeysTest {
     }
 
     @Test
-    void membersKeysAndThisRunsAreKnown() {
+    void memberAndControllerKeysPass() {
         on(with()).passes("keys with root access: SHA256:pve1 (root@pve1), SHA256:pve2 (root@pve2), " + MINE);
     }
 
     @Test
-    void aKeyThatNobodyListedIsTold() {
+    void unlistedKeyIsReported() {
         on(with(ANNA))
                 .failsAs(
                         Severity.LOW,
@@ -67,7 +67,7 @@ final class AuthorizedKeysTest {
     }
 
     @Test
-    void whatTheListDoesNotNameGoes() {
+    void fixRemovesUnlistedKey() {
         on(with(ANNA))
                 .under(LIST.formatted(MINE))
                 .failsAs(Severity.HIGH, "is not listed in sshd.authorized_keys")
@@ -82,12 +82,12 @@ final class AuthorizedKeysTest {
     }
 
     @Test
-    void theKeyOfANodeThatIsGoneIsNoneOfAMembers() {
+    void keyOfRemovedMemberIsReported() {
         on(with(key("RSA", 4096, "SHA256:pve9", "member", "root@pve9")))
                 .failsAs(
                         Severity.HIGH,
                         "SHA256:pve9 (root@pve9), for root, belongs to a node that is no longer a cluster member");
-        // Whoever is root on his own machine has such a name, too.
+        // The root user of a workstation has such a comment too.
         on(with(key("ED25519", 256, "SHA256:desk", "", "root@desk"))).failsAs(Severity.LOW, "is not listed");
     }
 
@@ -103,21 +103,21 @@ final class AuthorizedKeysTest {
     }
 
     @Test
-    void personsKeyMayHaveARootComment() {
+    void personalKeyMayHaveRootComment() {
         on(new SshdNode().keys("root", SHARED, "read\t-", PVE1, PVE2, key("ED25519", 256, MINE, "", "root@vm"), ANNA))
                 .under(LIST.formatted(MINE))
                 .mendedBy(steps -> assertThat(steps.changes()).hasSize(1));
     }
 
     @Test
-    void ofTwoKeysInAMembersNameNoneIsBelieved() {
+    void duplicateMemberKeysAreNotTrusted() {
         on(with(key("RSA", 4096, "SHA256:other", "member", "root@pve2")))
                 .failsAs(
                         Severity.MEDIUM,
                         "SHA256:pve2 (root@pve2), for root, is one of 2 keys that claim to belong to the same member")
                 .under(LIST.formatted(MINE))
                 .refusesToMend("nobody but you can tell");
-        // Its own a node knows.
+        // A node can identify its own key.
         on(with(key("RSA", 4096, "SHA256:other", "member", "root@pve1"))
                         .keys("=", "/root/.ssh/id_rsa.pub", "read\t-", PVE1))
                 .failsAs(Severity.LOW, "SHA256:other (root@pve1)")
@@ -131,12 +131,12 @@ final class AuthorizedKeysTest {
     }
 
     @Test
-    void configurationThatSshdHasNotReadIsUnknown() {
+    void unloadedConfigurationIsUnknown() {
         on(with().changedSecondsAfterStart(60)).cannotTell("after sshd last read its files");
     }
 
     @Test
-    void aKeyForOneCommandIsNobodysWayIn() {
+    void forcedCommandKeyIsNotAdministratorKey() {
         String backup = key("ED25519", 256, "SHA256:backup", "command", "backup");
         on(new SshdNode()
                         .person("anna", 1, "set", "0\t0", "asked")
@@ -147,7 +147,7 @@ final class AuthorizedKeysTest {
 
     @ParameterizedTest
     @CsvSource({"RSA, 2048, MEDIUM", "RSA, 1024, HIGH", "DSA, 1024, HIGH"})
-    void aWeakKeyFailsThoughItIsListed(String type, int bits, Severity severity) {
+    void weakKeyFailsEvenIfListed(String type, int bits, Severity severity) {
         on(with(key(type, bits, ANNAS, "", "anna@desk")))
                 .under(LIST.formatted(ANNAS))
                 .failsAs(severity, "is weak: " + type)
@@ -155,12 +155,12 @@ final class AuthorizedKeysTest {
     }
 
     @Test
-    void anExpiredKeyIsNone() {
+    void expiredKeyIsIgnored() {
         on(with(key("ED25519", 256, ANNAS, "expired", "anna@desk"))).passes();
     }
 
     @Test
-    void onlyWhoCanBecomeRootMatters() {
+    void onlyUsersWithRootAccessAreChecked() {
         SshdNode node = with().keys("anna", "/home/anna/.ssh/authorized_keys", "read\t-", ANNA);
         on(node.person("anna", 1, "set", "0\t0", "none")).passes();
         on(node.person("anna", 1, "set", "0\t0", "asked"))
@@ -170,13 +170,13 @@ final class AuthorizedKeysTest {
     }
 
     @Test
-    void authoritiesOpenDoorsToo() {
+    void certificateAuthoritiesAreChecked() {
         on(with().keys("*", "/etc/ssh/ca.pub", "read\t-", key("ED25519", 256, "SHA256:ca", "", "ca")))
                 .fails("SHA256:ca (ca), a trusted certificate authority, ");
     }
 
     @Test
-    void whatCannotBeReadIsUnknownAndHidesNoFailure() {
+    void unreadableKeysAreUnknownButHideNoFailure() {
         SshdNode hung = new SshdNode().keys("root", SHARED, "hangs\t" + SHARED);
         on(hung).cannotTell(SHARED + " cannot be read");
         on(hung.keys("root", "/root/.ssh/authorized_keys2", "read\t-", ANNA)).fails(ANNAS);

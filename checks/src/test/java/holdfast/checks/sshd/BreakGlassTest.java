@@ -24,7 +24,7 @@ final class BreakGlassTest {
     private static final String OPS_FILE = "/home/ops/.ssh/authorized_keys";
     private static final String KEY = SshdNode.key("ED25519", 256, "SHA256:ops", "", "ops@desk");
 
-    /** Root's keys lie where Proxmox VE has them. */
+    /** Returns a node with root's keys in the Proxmox VE default location. */
     private static SshdNode open() {
         return new SshdNode()
                 .says("permitrootlogin", "without-password")
@@ -40,7 +40,7 @@ final class BreakGlassTest {
     }
 
     @Test
-    void whoHasAKeyAndSudoGetsIn() {
+    void userWithKeyAndSudoPasses() {
         node(openToOps()).passes("ops, root can log in by key and become root").neverPassesUnread();
     }
 
@@ -72,7 +72,7 @@ final class BreakGlassTest {
             pubkeyacceptedalgorithms | rsa-sha2-512        | PubkeyAcceptedAlgorithms excludes ED25519
             authenticationmethods    | publickey,publickey | asks for more than its key
             """)
-    void settingThatRefusesTheUserFailsWithoutALogin(String keyword, String value, String why) {
+    void settingThatRejectsUserFailsWithoutLogin(String keyword, String value, String why) {
         SshdNode node = openToOps().forLogins(keyword, value);
         ops(node.source()).fails(why);
         assertThat(plannedForOps(node)).isEmpty();
@@ -88,7 +88,7 @@ final class BreakGlassTest {
     }
 
     @Test
-    void rsaKeyBelowTheRequiredSizeDoesNotCount() {
+    void rsaKeyBelowRequiredSizeDoesNotCount() {
         ops(open().person("ops")
                         .keys("ops", OPS_FILE, "read\t-", SshdNode.key("RSA", 3072, "SHA256:rsa", "", ""))
                         .forLogins("requiredrsasize", "4096")
@@ -97,7 +97,7 @@ final class BreakGlassTest {
     }
 
     @Test
-    void localCertificateAuthorityCountsWhereAPrincipalIsAllowed() {
+    void localCertificateAuthorityCountsIfPrincipalIsAllowed() {
         SshdNode node = open().person("ops").keys("*", "/etc/ssh/ca.pub", "read\t-", KEY);
         ops(node.source()).passes("inferred from the configuration");
         ops(node.forLogins("principals", "").source()).fails("lists no principal");
@@ -114,7 +114,7 @@ final class BreakGlassTest {
     }
 
     @Test
-    void loginDecidesWhatPamDoes() {
+    void loginTestDeterminesPamResult() {
         SshdNode node = openToOps().pam("sshd account pam_access");
         ops(node.source()).cannotTell("pam_access may reject the login");
         ops(node.source().loginTest("ops", Outcome.ROOT, "")).passes("verified by a login");
@@ -124,7 +124,7 @@ final class BreakGlassTest {
     }
 
     @Test
-    void unrecognizedInputIsNeverAPass() {
+    void unrecognizedInputNeverPasses() {
         SshdNode node = open().person("rescue").keys("rescue", "/home/rescue/keys", "read\t-", KEY);
         bench(new BreakGlass(), node.source())
                 .under("sshd: { break_glass: [rescue] }")
@@ -145,7 +145,7 @@ final class BreakGlassTest {
     }
 
     @Test
-    void faillockMattersWhereSudoAsksForAPassword() {
+    void faillockMattersIfSudoRequiresPassword() {
         SshdNode node = openToOps().pam("sudo auth pam_faillock");
         ops(node.source()).passes();
         ops(node.person("ops", 1, "set", "0\t0", "asked").source().loginTest("ops", Outcome.SHELL, ""))
@@ -153,14 +153,14 @@ final class BreakGlassTest {
     }
 
     @Test
-    void controllerOutsideTheAdminNetworksTriesNoLogin() {
+    void controllerOutsideAdminNetworksTriesNoLogin() {
         SshdNode node = openToOps().admin("10.1.0.1").says("allowusers", "ops@10.1.0.*");
         ops(node.source()).passes("inferred from the configuration");
         assertThat(plannedForOps(node)).isEmpty();
     }
 
     @Test
-    void withoutNamesThereIsNothingToAsk() {
+    void policyWithoutUsersIsSkipped() {
         bench(new BreakGlass(), new SshdNode().source()).skips("the policy lists no users in sshd.break_glass");
     }
 
@@ -175,7 +175,7 @@ final class BreakGlassTest {
             unreadable | ''      | it may not read its own keys
             hangs      | ''      | the file system hangs below /home/ops
             """)
-    void keysThatOpenNothingAreNone(String state, String mark, String why) {
+    void unusableKeysDoNotCount(String state, String mark, String why) {
         node(open().person("ops")
                         .keys(
                                 "ops",
@@ -194,16 +194,16 @@ final class BreakGlassTest {
             1 | set    | 0,0 | none  | it cannot become root with sudo
             1 | locked | 0,0 | asked | sudo asks for its password, and it has none
             """)
-    void whatKeepsSomebodyOutIsNamed(int shell, String password, String expired, String sudo, String why) {
+    void accountProblemsAreReported(int shell, String password, String expired, String sudo, String why) {
         node(openToOps().person("ops", shell, password, expired.replace(',', '\t'), sudo))
                 .fails("ops: ")
                 .fails(why);
     }
 
     @Test
-    void whatSudoAsksForHasToBeThere() {
+    void sudoPasswordIsAcceptedIfSetOrExternal() {
         node(openToOps().person("ops", 1, "set", "0\t0", "asked")).passes();
-        // A directory's user has one that the node does not know.
+        // A directory user's password is not stored on the node.
         node(openToOps().person("ops", 1, "unknown", "0\t0", "asked")).passes();
         node(openToOps().person("ops", 1, "set", "0\t0", "unknown"))
                 .cannotTell("the user's sudo rules could not be listed");
@@ -215,7 +215,7 @@ final class BreakGlassTest {
         "authenticationmethods, password, AuthenticationMethods password requires more than the user's key",
         "pubkeyauthentication, no, sshd does not accept public keys"
     })
-    void whatSshdAsksForIsMoreThanAKey(String keyword, String value, String why) {
+    void settingsThatBlockKeyLoginFail(String keyword, String value, String why) {
         bench(
                         new BreakGlass(),
                         open().says("permitrootlogin", "yes")
@@ -226,12 +226,12 @@ final class BreakGlassTest {
     }
 
     @Test
-    void whoeverCouldNotBeAskedAboutIsUnknown() {
+    void accountLookupTimeoutIsUnknown() {
         node(open().silentAboutUser("ops")).cannotTell("the account lookup timed out");
     }
 
     @Test
-    void nobodyLeftIsCritical() {
+    void noUsableUserIsCritical() {
         node(new SshdNode())
                 .failsAs(
                         Severity.CRITICAL,
@@ -239,13 +239,13 @@ final class BreakGlassTest {
     }
 
     @Test
-    void aListOfUsersKeepsOthersOut() {
+    void allowUsersBlocksUnlistedUsers() {
         node(openToOps().says("allowusers", "root@10.0.0.*"))
                 .failsAs(Severity.CRITICAL, "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks the login");
     }
 
     @Test
-    void keysBelowEtcPveAreNoneWhileItHangs() {
+    void keysOnlyInEtcPveFail() {
         bench(new BreakGlass(), open().source())
                 .under("sshd: { break_glass: [root] }")
                 .fails("while /etc/pve hangs nobody gets in")
@@ -259,7 +259,7 @@ final class BreakGlassTest {
     }
 
     @Test
-    void loginFromOutsideTheAdminNetworksDoesNotDecidePamAccess() {
+    void loginFromOutsideAdminNetworksDoesNotVerifyPamAccess() {
         SshdNode node = openToOps().admin("203.0.113.1").pam("sshd account pam_access");
         for (Outcome outcome : new Outcome[] {Outcome.ROOT, Outcome.FAILED}) {
             bench(new BreakGlass(), node.source().loginTest("ops", outcome, ""))

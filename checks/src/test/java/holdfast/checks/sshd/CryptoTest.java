@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class CryptoTest {
 
-    /** Debian 12's own defaults, as OpenSSH 9.2 offers them. */
+    /** The Debian 12 defaults, as offered by OpenSSH 9.2. */
     private static final String DEBIAN_KEX =
             "sntrup761x25519-sha512@openssh.com,curve25519-sha256,curve25519-sha256@libssh.org,ecdh-sha2-nistp256,ecdh-sha2-nistp384,ecdh-sha2-nistp521,diffie-hellman-group-exchange-sha256,diffie-hellman-group16-sha512,diffie-hellman-group18-sha512,diffie-hellman-group14-sha256";
 
@@ -38,7 +38,7 @@ final class CryptoTest {
     }
 
     @Test
-    void whatTheGuideKeepsIsStrong() {
+    void recommendedAlgorithmsPass() {
         on(
                         new SshdNode(),
                         offer(
@@ -60,7 +60,7 @@ final class CryptoTest {
     }
 
     @Test
-    void debiansDefaultsGoInADropInThatLaterReleasesMakeBetter() {
+    void weakDefaultsAreSubtractedInDropIn() {
         on(
                         node().allows("kexalgorithms", DEBIAN_KEX).allows("macs", DEBIAN_MACS),
                         offer(DEBIAN_KEX, "aes256-ctr", DEBIAN_MACS))
@@ -75,7 +75,7 @@ final class CryptoTest {
     }
 
     @Test
-    void aListThatSomebodyMadeStaysAList() {
+    void explicitListIsReplacedWithExplicitList() {
         on(
                         node().allows("ciphers", "aes256-ctr,aes256-cbc")
                                 .line("/etc/ssh/sshd_config", 4, "Ciphers aes256-ctr,aes256-cbc")
@@ -90,7 +90,7 @@ final class CryptoTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"diffie-hellman-group14-sha1", "diffie-hellman-group-exchange-sha1"})
-    void whatIsBrokenIsNamedFirst(String broken) {
+    void brokenAlgorithmIsListedFirst(String broken) {
         on(
                         node().allows("kexalgorithms", "curve25519-sha256,ecdh-sha2-nistp256," + broken),
                         offer(
@@ -101,7 +101,7 @@ final class CryptoTest {
     }
 
     @Test
-    void withoutStrictKeyExchangeOneCipherIsWeak() {
+    void chacha20IsWeakWithoutStrictKeyExchange() {
         OfferedAlgorithms old = new OfferedAlgorithms(
                 "OpenSSH_9.2p1 Debian-2",
                 List.of("curve25519-sha256"),
@@ -117,7 +117,7 @@ final class CryptoTest {
     }
 
     @Test
-    void aDaemonThatHasNotReadItsFilesIsToldTo() {
+    void unloadedConfigurationAdvisesReload() {
         on(new SshdNode(), offer("curve25519-sha256", "aes256-ctr,3des-cbc", "hmac-sha2-512-etm@openssh.com"))
                 .fails("weak algorithms: 3des-cbc")
                 .refusesToMend("the daemon has not read them")
@@ -125,13 +125,13 @@ final class CryptoTest {
     }
 
     @Test
-    void onThisMachineTheFilesSpeak() {
+    void localScanEvaluatesConfiguration() {
         bench(new Crypto(), new SshdNode().source()).passes().neverPassesUnread();
         bench(new Crypto(), node().allows("macs", DEBIAN_MACS).source()).fails("weak algorithms: umac-64-etm");
     }
 
     @Test
-    void aListWithoutAnythingStrongIsNotEmptied() {
+    void listWithoutStrongAlgorithmIsNotEmptied() {
         on(
                         node().allows("ciphers", "aes256-cbc"),
                         offer("curve25519-sha256", "aes256-cbc", "hmac-sha2-512-etm@openssh.com"))
@@ -148,7 +148,7 @@ final class CryptoTest {
         "dropbear_2022.83, mlkem768x25519-sha256, true",
         "OpenSSH_9.2p1, gss-group14-sha1-toWM5Slw5Ew8Mqkay+al2g==, true"
     })
-    void eachReleaseHasItsOwnList(String software, String name, boolean strong) {
+    void strongAlgorithmsDependOnRelease(String software, String name, boolean strong) {
         org.assertj.core.api.Assertions.assertThat(StrongAlgorithms.of(software).has("KexAlgorithms", name))
                 .isEqualTo(strong);
     }

@@ -20,36 +20,36 @@ final class IncludeFirstTest {
     }
 
     @Test
-    void whatDebianShipsStaysAsItIs() throws EditException {
+    void debianDefaultIsUnchanged() throws EditException {
         String debian = "# comment\n\n" + INCLUDE + "\n\nPort 22\n";
         assertThat(edited(debian)).isEqualTo(debian);
     }
 
     @Test
-    void aMissingOneIsPutBeforeTheFirstSetting() throws EditException {
+    void missingIncludeIsInsertedBeforeFirstSetting() throws EditException {
         assertThat(edited("# comment\n\nPort 22\n")).isEqualTo("# comment\n\n" + INCLUDE + "\nPort 22\n");
     }
 
     @Test
-    void aLateOneIsMoved() throws EditException {
+    void lateIncludeIsMoved() throws EditException {
         assertThat(edited("Port 22\ninclude sshd_config.d/*.conf\nX11Forwarding no\n"))
                 .isEqualTo(INCLUDE + "\nPort 22\nX11Forwarding no\n");
     }
 
     @Test
-    void oneWithFurtherPatternsStaysWhereItIs() throws EditException {
+    void includeWithOtherPatternsStaysInPlace() throws EditException {
         String both = "Port 22\nInclude /etc/ssh/sshd_config.d/*.conf /etc/ssh/more.conf\n";
         assertThat(edited(both)).isEqualTo(INCLUDE + "\n" + both);
     }
 
     @Test
-    void aFileWithoutSettingsGetsIt() throws EditException {
+    void fileWithoutSettingsGetsInclude() throws EditException {
         assertThat(edited("# nothing\n")).isEqualTo("# nothing\n" + INCLUDE + "\n");
         assertThat(edited("")).startsWith(INCLUDE);
     }
 
     @Test
-    void whereThereIsNoFileNothingIsInvented() {
+    void missingFileIsNotCreated() {
         assertThatThrownBy(() -> new IncludeFirst().apply(Optional.empty())).isInstanceOf(EditException.class);
     }
 
@@ -69,7 +69,7 @@ final class IncludeFirstTest {
     }
 
     @Test
-    void twiceIsOnceAndEveryOtherLineStaysInItsOrder() {
+    void editIsIdempotentAndPreservesOtherLines() {
         Property.tries(500).forAll(files(), text -> {
             String once = edited(text);
             assertThat(edited(once)).isEqualTo(once);

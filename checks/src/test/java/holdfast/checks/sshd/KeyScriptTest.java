@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The probe itself, with this machine's ssh-keygen and recorded output of sshd. */
+/** Runs the probe with this machine's ssh-keygen and recorded sshd output. */
 final class KeyScriptTest {
 
     private static final String ED25519 =
@@ -104,7 +104,7 @@ final class KeyScriptTest {
     }
 
     @Test
-    void optionsAreReadOutsideOfQuotesOnly() {
+    void optionsAreParsedOnlyOutsideQuotes() {
         node.file("/root/.ssh/authorized_keys", """
                 expiry-time="20200101Z",no-pty %1$s1
                 environment="A=,command=x" %1$s2
@@ -117,7 +117,7 @@ final class KeyScriptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RFC4716", "PEM"})
-    void hostKeySizeComesFromThePrivateKey(String format) throws Exception {
+    void hostKeySizeComesFromPrivateKey(String format) throws Exception {
         assertThat(new ProcessBuilder(
                                 "ssh-keygen",
                                 "-q",

@@ -16,7 +16,7 @@ final class MaxAuthTriesTest {
     }
 
     @Test
-    void matchCriterionThatWasNotAskedAboutIsUnknown() {
+    void unsupportedMatchCriterionIsUnknown() {
         bench(
                         new MaxAuthTries(),
                         new SshdNode()
@@ -28,14 +28,14 @@ final class MaxAuthTriesTest {
     }
 
     @Test
-    void sshdsDefaultIsTheLimitOfTheBaseline() {
+    void sshdDefaultMeetsBaseline() {
         on(new SshdNode())
                 .passes("sshd allows at most 6 login attempts per connection")
                 .neverPassesUnread();
     }
 
     @Test
-    void fingerprintDependsOnTheValueButNotOnTheLineNumber() {
+    void fingerprintDependsOnValueButNotLineNumber() {
         on(allowing("20", 81))
                 .fails("20")
                 .isTheSameAfter(allowing("20", 95).source())
@@ -52,7 +52,7 @@ final class MaxAuthTriesTest {
     }
 
     @Test
-    void moreThanThePolicyAllowsFailsAndADropInSaysIt() {
+    void valueAbovePolicyFailsAndOffersDropIn() {
         on(new SshdNode().end(MAIN))
                 .under("sshd: { max_auth_tries: 4 }")
                 .fails("6 attempts for each connection instead of 4: MaxAuthTries 6 is sshd's default")
@@ -62,9 +62,9 @@ final class MaxAuthTriesTest {
                         """);
     }
 
-    /** Others may be allowed fewer than the policy's number: a block of ours for all would loosen that. */
+    /** Other users may have a lower limit than the policy, which a catch-all Match block would raise. */
     @Test
-    void aMatchBlockThatAllowsMoreIsNamedAndNotOverruled() {
+    void permissiveMatchBlockIsReportedButNotOverridden() {
         on(new SshdNode()
                         .matched("10.9.0.7")
                         .says("root", "10.9.0.7", "maxauthtries", "20")
@@ -78,7 +78,7 @@ final class MaxAuthTriesTest {
     }
 
     @Test
-    void anAnswerWithoutTheSettingIsUnknown() {
+    void missingSettingIsUnknown() {
         on(new SshdNode().silentAbout("maxauthtries")).cannotTell("maxauthtries");
     }
 }

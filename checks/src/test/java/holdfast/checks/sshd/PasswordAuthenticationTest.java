@@ -22,14 +22,14 @@ final class PasswordAuthenticationTest {
     }
 
     @Test
-    void aNodeThatAsksForNoPasswordPasses() {
+    void disabledPasswordLoginPasses() {
         on(node())
                 .passes("SSH password logins are disabled for all 3 source addresses that were checked")
                 .neverPassesUnread();
     }
 
     @Test
-    void thePolicyMayAllowPasswords() {
+    void policyMayAllowPasswords() {
         on(node().says("passwordauthentication", "yes"))
                 .under("sshd: { password_authentication: yes }")
                 .passes("the policy allows SSH password authentication");
@@ -39,7 +39,7 @@ final class PasswordAuthenticationTest {
     }
 
     @Test
-    void debiansDefaultFails() {
+    void debianDefaultFails() {
         on(node().says("passwordauthentication", "yes")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .end(MAIN))
@@ -53,7 +53,7 @@ final class PasswordAuthenticationTest {
     }
 
     @Test
-    void theLineThatWinsIsNamed() {
+    void effectiveLineIsReported() {
         on(node().says("passwordauthentication", "yes")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .line("/etc/ssh/sshd_config.d/50-cloud-init.conf", 1, "PasswordAuthentication yes")
@@ -64,32 +64,32 @@ final class PasswordAuthenticationTest {
     }
 
     @Test
-    void pamsPasswordsThroughKeyboardInteractiveCount() {
+    void keyboardInteractiveWithPamCountsAsPassword() {
         on(node().says("kbdinteractiveauthentication", "yes").line(MAIN, 62, "ChallengeResponseAuthentication yes"))
                 .fails("ChallengeResponseAuthentication yes, /etc/ssh/sshd_config:62");
     }
 
     @Test
-    void keyboardInteractiveWithoutPamAsksForNoPassword() {
+    void keyboardInteractiveWithoutPamPasses() {
         on(node().says("kbdinteractiveauthentication", "yes").says("usepam", "no"))
                 .passes();
     }
 
     @Test
-    void aPasswordThatNeedsAKeyTooPasses() {
+    void passwordCombinedWithKeyPasses() {
         on(node().says("passwordauthentication", "yes").says("authenticationmethods", "publickey,password"))
                 .passes();
     }
 
     @Test
-    void keyboardInteractiveByItsDeviceIsAPasswordToo() {
+    void keyboardInteractiveWithPamDeviceCountsAsPassword() {
         on(node().says("kbdinteractiveauthentication", "yes")
                         .says("authenticationmethods", "publickey keyboard-interactive:pam"))
                 .fails("any user may log in with a password");
     }
 
     @Test
-    void twoPasswordsInARowAreStillOnlyPasswords() {
+    void twoPasswordMethodsStillFail() {
         on(node().says("passwordauthentication", "yes")
                         .says("kbdinteractiveauthentication", "yes")
                         .says("authenticationmethods", "password,keyboard-interactive"))
@@ -97,7 +97,7 @@ final class PasswordAuthenticationTest {
     }
 
     @Test
-    void oneUserWhoMayIsNamed() {
+    void userAllowedByMatchBlockIsReported() {
         on(node().matchedUser("backup")
                         .says("backup", SshdNode.CLIENT, "passwordauthentication", "yes")
                         .line(MAIN, 60, "Match User backup")
@@ -108,13 +108,13 @@ final class PasswordAuthenticationTest {
     }
 
     @Test
-    void oneNetworkThatMayIsNamed() {
+    void networkAllowedByMatchBlockIsReported() {
         on(node().matched("10.9.0.1").says("nobody", "10.9.0.1", "passwordauthentication", "yes"))
                 .fails("any user may log in with a password from 10.9.0.1 (listed in a Match block)");
     }
 
     @Test
-    void rootsPasswordIsOfNoUseWhileRootNeedsAKey() {
+    void rootPasswordIsIgnoredWhileRootRequiresKey() {
         on(node().says("root", SshdNode.CLIENT, "passwordauthentication", "yes")
                         .says("root", SshdNode.CLIENT, "permitrootlogin", "without-password"))
                 .passes();
@@ -124,25 +124,25 @@ final class PasswordAuthenticationTest {
     }
 
     @Test
-    void filesThatTheDaemonHasNotReadAreNotAPass() {
+    void unloadedConfigurationIsUnknown() {
         on(node().changedSecondsAfterStart(60)).cannotTell("run 'systemctl reload ssh' and scan again");
     }
 
     @Test
-    void anAnswerThatDoesNotSpeakOfItIsNotAPass() {
+    void missingSettingIsUnknown() {
         on(node().silentAbout("passwordauthentication")).cannotTell("says nothing of passwordauthentication");
         on(node().silentAbout("kbdinteractiveauthentication"))
                 .cannotTell("says nothing of kbdinteractiveauthentication");
     }
 
     @Test
-    void anSshdThatIsNotThereIsNotAPass() {
+    void missingSshdIsUnknown() {
         bench(new PasswordAuthentication(), node().source().fails("sshd.effective", 127, "sshd is not installed"))
                 .cannotTell("sshd is not installed");
     }
 
     @Test
-    void aLoginWithAPasswordDoesNotShutPasswordsOut() {
+    void fixIsRefusedAfterPasswordLogin() {
         bench(
                         new PasswordAuthentication(),
                         node().says("passwordauthentication", "yes")
@@ -154,7 +154,7 @@ final class PasswordAuthenticationTest {
     }
 
     @Test
-    void anEarlierFileThatLetsPasswordsInIsNamedAndNotFought() {
+    void fixIsRefusedIfEarlierFileAllowsPasswords() {
         on(node().says("passwordauthentication", "yes")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .line("/etc/ssh/sshd_config.d/00-a.conf", 1, "PasswordAuthentication yes")
@@ -164,7 +164,7 @@ final class PasswordAuthenticationTest {
     }
 
     @Test
-    void whoeverNeedsAKeyAndACodeIsNotShutOut() {
+    void fixDoesNotLockOutKeyAndCodeUsers() {
         on(node().says("passwordauthentication", "yes")
                         .matchedUser("carl")
                         .says("carl", SshdNode.CLIENT, "authenticationmethods", "publickey,keyboard-interactive")
@@ -174,7 +174,7 @@ final class PasswordAuthenticationTest {
     }
 
     @Test
-    void whatChangesForRootAloneIsNoChangeHere() {
+    void rootOnlyChangeKeepsFingerprint() {
         String before =
                 likeness(node().says("passwordauthentication", "yes").line(MAIN, 7, "PasswordAuthentication yes"));
 

@@ -36,7 +36,7 @@ final class RootLoginTest {
         return new SshdNode();
     }
 
-    /** What the installer writes: the first line of its file that speaks of root's login. */
+    /** Returns a node as configured by the installer, which enables root login in sshd_config. */
     private static SshdNode installed() {
         return node().says("permitrootlogin", "yes")
                 .says("passwordauthentication", "yes")
@@ -48,12 +48,12 @@ final class RootLoginTest {
     // ------------------------------------------------------------------ pass
 
     @Test
-    void aStandaloneNodeWhereRootMayNotLogInPasses() {
+    void standaloneNodeWithoutRootLoginPasses() {
         on(node()).passes("the most permissive SSH root login setting is 'n'o").neverPassesUnread();
     }
 
     @Test
-    void membersMayReachEachOtherByKey() {
+    void keyLoginBetweenMembersPasses() {
         on(node().clustered().says("root", SshdNode.PEER, "permitrootlogin", "without-password"))
                 .passes("cluster members reach each other")
                 .neverPassesUnread();
@@ -61,21 +61,21 @@ final class RootLoginTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"no", "without-password", "forced-commands-only"})
-    void keyOnlyPassesWhereThePolicyAllowsKeys(String value) {
+    void keyOnlyLoginPassesIfPolicyAllowsKeys(String value) {
         on(node().says("permitrootlogin", value))
                 .under("sshd: { root_login: prohibit-password }")
                 .passes();
     }
 
     @Test
-    void rootWithAPasswordIsFineWhereThePolicyWantsIt() {
+    void passwordLoginPassesIfPolicyAllowsIt() {
         on(installed()).under("sshd: { root_login: yes }").passes("at most yes");
     }
 
-    // ------------------------------------------------------------------ fail, and which line wins
+    // ------------------------------------------------------------------ fail, and the effective line
 
     @Test
-    void proxmoxsOwnLineIsNamedWithItsPlace() {
+    void installerLineIsReportedWithLocation() {
         on(installed())
                 .failsAs(
                         Severity.HIGH,
@@ -84,7 +84,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void theFixOfAStandaloneNodeClosesTheDoorForEverybody() {
+    void standaloneFixDisablesRootLoginEverywhere() {
         on(installed()).fails("").offers(DROP_IN + "00-holdfast-root-login.conf", """
                 # Written by holdfast for the check sshd.root-login.
                 PermitRootLogin no
@@ -92,12 +92,12 @@ final class RootLoginTest {
     }
 
     @Test
-    void theFixOfAMemberLeavesThePeersTheirKeys() {
+    void memberFixKeepsKeyLoginForPeers() {
         on(installed().clustered()).fails("").offers(DROP_IN + "00-holdfast-root-login.conf", PEERS_ONLY);
     }
 
     @Test
-    void dropInWithoutTheNodesOwnAddressIsDetectedAndRepaired() {
+    void dropInWithoutOwnAddressIsDetectedAndFixed() {
         SshdNode node = node().clustered()
                 .self()
                 .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
@@ -110,7 +110,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void planWarnsAboutLaterJoinsAndTheInventory() {
+    void planWarnsAboutLaterJoinsAndInventory() {
         bench(new RootLogin(), installed().clustered().source().loginBy("ops", "SHA256:ops"))
                 .mendedBy(steps -> assertThat(steps.notes())
                         .anyMatch(note -> note.contains("a node that joins the cluster later"))
@@ -118,26 +118,26 @@ final class RootLoginTest {
     }
 
     @Test
-    void adviceRestartsASocketActivatedSshd() {
+    void adviceRestartsSocketActivatedSshd() {
         on(installed().socketActivated()).advising("sshd -t && systemctl try-restart ssh");
         on(installed().socketActivated().changedSecondsAfterStart(60)).cannotTell("run 'systemctl try-restart ssh'");
         on(node().socketActivated().changedSecondsAfterStart(60)).cannotTell("run 'systemctl try-restart ssh'");
     }
 
     @Test
-    void yesWithoutPasswordsIsOnlyAKey() {
+    void yesWithoutPasswordAuthenticationIsKeyOnly() {
         on(node().says("permitrootlogin", "yes").line(MAIN, 33, "PermitRootLogin yes"))
                 .failsAs(Severity.MEDIUM, "root may log in with a key from anywhere");
     }
 
     @Test
-    void passwordsOfPamThroughKeyboardInteractiveCount() {
+    void keyboardInteractiveWithPamCountsAsPassword() {
         on(node().says("permitrootlogin", "yes").says("kbdinteractiveauthentication", "yes"))
                 .failsAs(Severity.HIGH, "root may log in with a password");
     }
 
     @Test
-    void keyboardInteractiveWithoutPamAsksForNoPassword() {
+    void keyboardInteractiveWithoutPamIsKeyOnly() {
         on(node().says("permitrootlogin", "yes")
                         .says("kbdinteractiveauthentication", "yes")
                         .says("usepam", "no"))
@@ -145,19 +145,19 @@ final class RootLoginTest {
     }
 
     @Test
-    void aPasswordThatNeedsAKeyTooIsNoPasswordLogin() {
+    void passwordCombinedWithKeyIsNotPasswordLogin() {
         on(installed().says("authenticationmethods", "publickey,password"))
                 .failsAs(Severity.MEDIUM, "root may log in with a key");
     }
 
     @Test
-    void anAlternativeThatIsAPasswordAloneIsOne() {
+    void passwordOnlyAlternativeIsPasswordLogin() {
         on(installed().says("authenticationmethods", "publickey password"))
                 .failsAs(Severity.HIGH, "root may log in with a password");
     }
 
     @Test
-    void theFirstDropInWinsAndIsNamed() {
+    void firstDropInWinsAndIsReported() {
         on(node().says("permitrootlogin", "without-password")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .line(DROP_IN + "50-cloud-init.conf", 1, "PermitRootLogin prohibit-password")
@@ -170,7 +170,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void aMissingIncludeIsTold() {
+    void missingIncludeIsReported() {
         on(installed().line(MAIN, 40, "PermitRootLogin no")).fails("; no drop-in file overrides it");
         on(node().says("permitrootlogin", "yes")
                         .line(MAIN, 3, "PermitRootLogin yes")
@@ -179,7 +179,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void aLateIncludeIsTold() {
+    void lateIncludeIsReported() {
         on(node().says("permitrootlogin", "yes")
                         .line(MAIN, 3, "PermitRootLogin yes")
                         .line(MAIN, 90, "Include /etc/ssh/sshd_config.d/*.conf")
@@ -190,13 +190,13 @@ final class RootLoginTest {
     }
 
     @Test
-    void aDefaultThatNoFileSetsIsCalledSo() {
+    void defaultValueIsReportedAsDefault() {
         on(node().says("permitrootlogin", "without-password"))
                 .fails("PermitRootLogin without-password is sshd's default or a start option: no file sets it");
     }
 
     @Test
-    void aMatchBlockThatOpensTheDoorForOneNetworkIsNamed() {
+    void matchBlockAllowingOneNetworkIsReported() {
         on(node().matched("10.9.0.1")
                         .says("root", "10.9.0.1", "permitrootlogin", "yes")
                         .says("root", "10.9.0.1", "passwordauthentication", "yes")
@@ -212,7 +212,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void aMatchBlockEndsWithItsFile() {
+    void matchBlockEndsWithItsFile() {
         on(node().says("permitrootlogin", "without-password")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .line(DROP_IN + "50-office.conf", 1, "Match Address 10.9.0.0/16")
@@ -224,7 +224,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void aMatchBlockForAnotherUserDoesNotWinForRoot() {
+    void matchBlockForAnotherUserDoesNotApplyToRoot() {
         on(node().says("permitrootlogin", "yes")
                         .matchedUser("backup")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
@@ -235,69 +235,69 @@ final class RootLoginTest {
                 .fails("PermitRootLogin yes, /etc/ssh/sshd_config:33; no drop-in overrides it");
     }
 
-    // ------------------------------------------------------------------ members that are cut off
+    // ------------------------------------------------------------------ blocked members
 
     @Test
-    void aMemberThatCannotBeReachedByItsPeersFails() {
+    void memberThatBlocksPeersFails() {
         on(node().clustered().line(MAIN, 5, "PermitRootLogin no").end(MAIN))
                 .fails("root cannot log in from the cluster member 10.0.0.12: migration, replication and shells")
                 .offers(DROP_IN + "00-holdfast-root-login.conf", PEERS_ONLY);
     }
 
     @Test
-    void forcedCommandsCutThePeersOff() {
+    void forcedCommandsOnlyBlocksPeers() {
         on(node().clustered().says("root", SshdNode.PEER, "permitrootlogin", "forced-commands-only"))
                 .fails("root cannot log in from the cluster member 10.0.0.12");
     }
 
     @Test
-    void anAllowListWithoutRootCutsThePeersOffAndIsNamed() {
+    void allowUsersWithoutRootBlocksPeers() {
         on(node().clustered().says("permitrootlogin", "without-password").says("allowusers", "ops backup"))
                 .under("sshd: { root_login: prohibit-password }")
                 .fails("AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks root");
     }
 
     @Test
-    void anAllowListWithRootFromThePeersLetsThemIn() {
+    void allowUsersWithRootFromPeersPasses() {
         on(node().clustered().says("permitrootlogin", "without-password").says("allowusers", "ops root@10.0.0.0/24"))
                 .under("sshd: { root_login: prohibit-password }")
                 .passes("cluster members reach each other");
     }
 
     @Test
-    void aDeniedRootCutsThePeersOff() {
+    void denyUsersRootBlocksPeers() {
         on(node().clustered().says("permitrootlogin", "without-password").says("denyusers", "root"))
                 .under("sshd: { root_login: prohibit-password }")
                 .fails("root cannot log in from the cluster member");
     }
 
     @Test
-    void withoutKeysThePeersAreCutOffAndTheCauseIsNamed() {
+    void disabledPubkeyAuthenticationBlocksPeers() {
         on(node().clustered().says("permitrootlogin", "without-password").says("pubkeyauthentication", "no"))
                 .under("sshd: { root_login: prohibit-password }")
                 .fails("PubkeyAuthentication is no");
     }
 
-    // ------------------------------------------------------------------ what cannot be told
+    // ------------------------------------------------------------------ unknown
 
     @Test
-    void peersThatAreNotKnownAreNotAPass() {
+    void undeterminedPeersAreUnknown() {
         on(node().peersUnknown()).cannotTell("the addresses of the other cluster members are not known");
     }
 
     @Test
-    void filesThatTheDaemonHasNotReadAreNotAPass() {
+    void unloadedConfigurationIsUnknown() {
         on(node().changedSecondsAfterStart(600))
                 .cannotTell("/etc/ssh/sshd_config was changed 600 s after sshd last loaded its configuration");
     }
 
     @Test
-    void filesThatWereReadByAReloadPass() {
+    void reloadedConfigurationPasses() {
         on(node().changedSecondsAfterStart(600).reloadedSecondsAfterStart(700)).passes();
     }
 
     @Test
-    void aReloadThatSystemdHasForgottenIsToldByTheListener() {
+    void reloadUnknownToSystemdIsDetectedFromListener() {
         on(node().changedSecondsAfterStart(600).listenerReadSecondsAfterStart(700))
                 .passes();
         on(node().changedSecondsAfterStart(600).listenerReadSecondsAfterStart(500))
@@ -305,13 +305,13 @@ final class RootLoginTest {
     }
 
     @Test
-    void aReloadThatEndedWithItsTestHasReadNothing() {
+    void reloadThatFailedValidationDoesNotCount() {
         on(node().changedSecondsAfterStart(600).refusedToReloadSecondsAfterStart(700))
                 .cannotTell("was changed 600 s after sshd last read its files");
     }
 
     @Test
-    void whatTheDaemonHasNotReadIsNotInForceInEitherDirection() {
+    void unloadedConfigurationIsUnknownEvenIfItWouldFail() {
         on(node().says("permitrootlogin", "yes")
                         .says("passwordauthentication", "yes")
                         .changedSecondsAfterStart(600))
@@ -321,7 +321,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void aFixAsksAboutFilesThatTheDaemonHasNotRead() {
+    void fixEvaluatesUnloadedConfiguration() {
         assertThat(Judge.written(
                         new RootLogin(),
                         node().clustered().changedSecondsAfterStart(600).source(),
@@ -330,7 +330,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void aSystemdThatDoesNotAnswerLeavesItOpenWhatTheDaemonHasRead() {
+    void unresponsiveSystemdMakesLoadTimeUnknown() {
         on(node().systemdFails("Failed to connect to bus: Connection refused"))
                 .cannotTell("systemd did not report when sshd last loaded its configuration");
         on(node().systemdFails("System has not been booted with systemd as init system (PID 1). Can't operate."))
@@ -338,7 +338,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void aConfigurationThatSshdRefusesIsNotAPass() {
+    void invalidConfigurationIsUnknown() {
         bench(
                         new RootLogin(),
                         node().source()
@@ -350,17 +350,17 @@ final class RootLoginTest {
     }
 
     @Test
-    void anAnswerThatDoesNotSpeakOfRootIsNotAPass() {
+    void missingSettingIsUnknown() {
         on(node().silentAbout("permitrootlogin")).cannotTell("says nothing of permitrootlogin");
         on(node().silentAbout("pubkeyauthentication")).cannotTell("says nothing of pubkeyauthentication");
     }
 
     @Test
-    void aValueOfALaterSshdIsNotAPass() {
+    void unrecognizedValueIsUnknown() {
         on(node().says("permitrootlogin", "only-on-tuesdays")).cannotTell("unknown value only-on-tuesdays");
     }
 
-    // ------------------------------------------------------------------ the fix
+    // ------------------------------------------------------------------ fix
 
     private static CheckBench by(String user, boolean key, SshdNode node) {
         return bench(new RootLogin(), node.source().login(user, key));
@@ -371,7 +371,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void theFixIsOneDropInValidatedJudgedAndReloadedUnderTheGuard() {
+    void fixWritesValidatesAndReloadsDropInUnderGuard() {
         on(installed()).mendedBy(steps -> {
             assertThat(steps.changes())
                     .extracting(change -> change.getClass().getSimpleName())
@@ -383,12 +383,12 @@ final class RootLoginTest {
     }
 
     @Test
-    void theMainFileIsLeftAlone() {
+    void mainFileIsNotEdited() {
         on(installed()).mendedBy(steps -> assertThat(steps.changes()).noneMatch(Change.EditFile.class::isInstance));
     }
 
     @Test
-    void aMissingIncludeIsPutBack() {
+    void missingIncludeIsRestored() {
         on(node().says("permitrootlogin", "yes")
                         .says("passwordauthentication", "yes")
                         .line(MAIN, 33, "PermitRootLogin yes")
@@ -400,7 +400,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void anIncludeThatComesTooLateIsMoved() {
+    void lateIncludeIsMoved() {
         on(node().says("permitrootlogin", "yes")
                         .says("passwordauthentication", "yes")
                         .line(MAIN, 3, "PermitRootLogin yes")
@@ -410,7 +410,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void anEarlierFileThatWinsIsNamedAndNotFought() {
+    void fixIsRefusedIfEarlierFileWins() {
         on(node().says("permitrootlogin", "yes")
                         .says("passwordauthentication", "yes")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
@@ -421,7 +421,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void aLaterMatchBlockIsOverruledAndNamed() {
+    void laterMatchBlockIsOverriddenAndReported() {
         on(office()).mendedBy(steps -> {
             assertThat(dropIn(steps).overrulesLaterBlocks()).isTrue();
             assertThat(steps.notes()).anyMatch(note -> note.contains("Match Address 10.9.0.0/16"));
@@ -429,7 +429,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void aLaterMatchBlockIsNotOverruledByASofterPolicy() {
+    void laterMatchBlockIsNotOverriddenByWeakerPolicy() {
         on(office())
                 .under("sshd: { root_login: prohibit-password }")
                 .refusesToMend("stands in the block 'Match Address 10.9.0.0/16'");
@@ -452,7 +452,7 @@ final class RootLoginTest {
     }
 
     @Test
-    void rootByKeyMayShutPasswordsOut() {
+    void rootKeyLoginMayDisablePasswords() {
         by("root", true, installed())
                 .under("sshd: { root_login: prohibit-password }")
                 .mendedBy(steps ->
@@ -460,33 +460,33 @@ final class RootLoginTest {
     }
 
     @Test
-    void rootByPasswordDoesNotShutPasswordsOut() {
+    void rootPasswordLoginCannotDisablePasswords() {
         by("root", false, installed())
                 .under("sshd: { root_login: prohibit-password }")
                 .refusesToMend("logs in as root with a password");
     }
 
     @Test
-    void membersThatAreNotKnownAreNotShutOut() {
+    void fixIsRefusedIfPeersAreUnknown() {
         on(installed().clustered().peersUnknown())
                 .refusesToMend("the addresses of the other cluster members are not known");
     }
 
     @Test
-    void aPolicyThatWouldBreakTheClusterIsNotDone() {
+    void policyThatWouldBreakClusterIsRefused() {
         on(installed().clustered())
                 .under("sshd: { root_login_from_peers: no }")
                 .refusesToMend("the policy shuts root out between cluster members");
     }
 
     @Test
-    void whatSomebodyClosedOnPurposeIsNotOpenedForPeers() {
+    void fixDoesNotOverrideAllowUsersForPeers() {
         on(node().clustered().says("root", SshdNode.PEER, "allowusers", "ops"))
                 .refusesToMend("AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks root");
     }
 
     @Test
-    void peersThatPermitRootLoginShutsOutAreLetIn() {
+    void fixAllowsPeersBlockedByPermitRootLogin() {
         on(node().clustered()
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .line(MAIN, 33, "PermitRootLogin no")

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the probe of sshd prints on a node: hardened and standalone, until a test says otherwise. */
+/** Builds the output of the sshd probe. The default is a hardened standalone node. */
 final class SshdNode {
 
     static final String SELF = "10.0.0.11";
@@ -18,7 +18,7 @@ final class SshdNode {
     static final String CLIENT = "192.0.2.7";
     static final String OUTSIDE = "203.0.113.77";
 
-    /** The node's time, the start of its sshd, and the time at which its files were written. */
+    /** The node's current time; the start of sshd and the file modification times are relative to it. */
     private static final long NOW = 1_795_400_000L;
 
     private static final long STARTED = NOW - 99_980;
@@ -72,13 +72,13 @@ final class SshdNode {
     private long listenerSays;
     private String systemdSays = "";
 
-    /** A member of a cluster: one other member is asked about too. */
+    /** Makes the node a cluster member with one peer. */
     SshdNode clustered() {
         addresses.add(0, "PEER/" + PEER);
         return this;
     }
 
-    /** The node's own address in its cluster. */
+    /** Adds the node's own cluster address. */
     SshdNode self() {
         addresses.add(0, "SELF/" + SELF);
         return this;
@@ -100,7 +100,7 @@ final class SshdNode {
         return this;
     }
 
-    /** sshd's answer for every caller. */
+    /** Sets an effective setting for all connections. */
     SshdNode says(String keyword, String value) {
         everybody.put(keyword, value);
         return this;
@@ -111,21 +111,21 @@ final class SshdNode {
         return this;
     }
 
-    /** A Match block names this address. */
+    /** Adds an address that is listed in a Match block. */
     SshdNode matched(String address) {
         match = true;
         addresses.add("MATCH/" + address);
         return this;
     }
 
-    /** A Match block names this user. */
+    /** Adds a user who is listed in a Match block. */
     SshdNode matchedUser(String user) {
         match = true;
         users.add(user);
         return this;
     }
 
-    /** sshd's answer for one caller; there is a Match block then. */
+    /** Sets an effective setting for one user and address, which implies a Match block. */
     SshdNode says(String user, String address, String keyword, String value) {
         match = true;
         special.computeIfAbsent(user + " " + address, key -> new LinkedHashMap<>())
@@ -133,7 +133,7 @@ final class SshdNode {
         return this;
     }
 
-    /** A line of a file, in reading order. */
+    /** Adds a configuration line, in the order in which sshd reads it. */
     SshdNode line(String file, int number, String text) {
         written.add("%s\t%d\t%s".formatted(file, number, text));
         return this;
@@ -143,7 +143,7 @@ final class SshdNode {
         return line(file, 0, "end");
     }
 
-    /** Files that were changed after the daemon was started. */
+    /** Marks the configuration as changed after sshd started. */
     SshdNode changedSecondsAfterStart(long seconds) {
         changed = STARTED + seconds;
         return this;
@@ -154,13 +154,13 @@ final class SshdNode {
         return this;
     }
 
-    /** A reload that ended with its first step, "sshd -t". */
+    /** Adds a reload that failed at its first step, "sshd -t". */
     SshdNode refusedToReloadSecondsAfterStart(long seconds) {
         tested = STARTED + seconds;
         return this;
     }
 
-    /** What the listener's own file of its process number says. */
+    /** Sets the load time according to the listener's PID file. */
     SshdNode listenerReadSecondsAfterStart(long seconds) {
         listenerSays = STARTED + seconds;
         return this;
@@ -170,15 +170,17 @@ final class SshdNode {
         return seconds == 0 ? "n/a" : "@" + seconds;
     }
 
-    /** Somebody with a shell and a locked password, whom sudo lets do everything without one. */
+    /** Adds a user with a shell, a locked password and passwordless sudo. */
     SshdNode person(String user) {
         return person(user, 1, "locked", "0\t0", "free");
     }
 
     /**
-     * @param password as in {@code set}
-     * @param expired whether the account has, a tab, and whether its password has
-     * @param sudo as in {@code asked}
+     * Adds a user.
+     *
+     * @param password a state such as {@code set}
+     * @param expired the account and password expiry flags, separated by a tab
+     * @param sudo a state such as {@code asked}
      */
     SshdNode person(String user, int shell, String password, String expired, String sudo) {
         accounts.put(
@@ -189,13 +191,13 @@ final class SshdNode {
         return this;
     }
 
-    /** Nobody answers in time who this is. */
+    /** Makes the lookup of this user time out. */
     SshdNode silentAboutUser(String user) {
         silent = user;
         return this;
     }
 
-    /** A file that sshd reads keys from. */
+    /** Adds an authorized keys file. */
     SshdNode keys(String user, String path, String state, String... lines) {
         keys.merge(
                 user,
@@ -211,7 +213,7 @@ final class SshdNode {
                 .formatted(bits, fingerprint, type, marks, comment.isEmpty() ? "-" : comment);
     }
 
-    /** A list of algorithms that its files allow. */
+    /** Sets a list of algorithms that the configuration allows. */
     SshdNode allows(String keyword, String names) {
         algorithms.put(keyword, keyword + " " + names);
         return this;
@@ -243,7 +245,7 @@ final class SshdNode {
         return this;
     }
 
-    /** systemctl fails with these words. */
+    /** Makes systemctl fail with this message. */
     SshdNode systemdFails(String words) {
         systemdSays = words;
         return this;
@@ -342,7 +344,7 @@ final class SshdNode {
         settings.putAll(special.getOrDefault(user + " " + address, Map.of()));
         return settings.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
-                // Lists repeat their keyword, one word a line.
+                // List settings repeat their keyword, with one value per line.
                 .flatMap(entry ->
                         entry.getKey().startsWith("allow") || entry.getKey().startsWith("deny")
                                 ? List.of(entry.getValue().split(" ")).stream().map(word -> entry.getKey() + " " + word)

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class WrittenTest {
 
     @Test
-    void matchBlocksThatWouldHoldAScanUpAreNotLookedThrough() {
+    void oversizedMatchBlocksAreRejected() {
         String name = "a".repeat(2000);
         Written written =
                 Written.parse("f\t1\tMatch User *" + name + "b\n" + "f\t2\tPermitRootLogin yes\n".repeat(100));

@@ -76,13 +76,13 @@ final class RedundancyTest {
     // ------------------------------------------------------------------ pass
 
     @Test
-    void whereAllIsWholeItPasses() {
+    void healthyStoragePasses() {
         judged().passes("4 arrays and pools are healthy; SMART passed on 2 of 2 disks")
                 .detectsMutations();
     }
 
     @Test
-    void oneDiskAloneIsNoFailure() {
+    void singleDiskPasses() {
         disks = "sda 4";
         pools = absent("pools");
         full = "";
@@ -92,7 +92,7 @@ final class RedundancyTest {
     }
 
     @Test
-    void aContainerIsNotBlamedForItsHostsDisks() {
+    void containerIgnoresHostDisks() {
         with("container", "lxc")
                 .with("zfs", "rpool DEGRADED")
                 .judged()
@@ -100,7 +100,7 @@ final class RedundancyTest {
     }
 
     @Test
-    void whatTheFirmwareSaysOfItsArraysIsNone() {
+    void firmwareRaidMetadataContainerIsIgnored() {
         with("md", MD + "md127 : inactive sdb[1](S) sda[0](S)\n      5288 blocks super external:imsm\n")
                 .judged()
                 .passes();
@@ -109,7 +109,7 @@ final class RedundancyTest {
     // ------------------------------------------------------------------ fail
 
     @Test
-    void anArrayWithoutADiskIsToldByItsNumbers() {
+    void degradedArrayIsReportedWithDiskCount() {
         with("md", MD.replace("sdb1[1] sda1[0]\n", "sda1[0]\n").replace("[2/2] [UU]", "[2/1] [U_]"))
                 .judged()
                 .failsAs(Severity.HIGH, "the array md0 (raid1) has 1 of 2 disks")
@@ -117,7 +117,7 @@ final class RedundancyTest {
     }
 
     @Test
-    void aDiskThatIsBeingFilledTakesTime() {
+    void rebuildProgressKeepsFingerprint() {
         String filled = MD.replace(
                 "[2/2] [UU]\n",
                 "[2/1] [U_]\n      [=>...................]  recovery =  8.5%% (89344/1046528) finish=0.5min speed=29781K/sec\n"
@@ -131,7 +131,7 @@ final class RedundancyTest {
     }
 
     @Test
-    void anArrayThatDoesNotRunIsTold() {
+    void inactiveArrayFails() {
         with("md", "md0 : inactive sda1[0](S)\n      1046528 blocks super 1.2\n")
                 .judged()
                 .fails("the array md0 is inactive");
@@ -139,7 +139,7 @@ final class RedundancyTest {
 
     @ParameterizedTest
     @CsvSource({"DEGRADED, HIGH", "SUSPENDED, CRITICAL", "FAULTED, CRITICAL"})
-    void aPoolThatIsNotOnlineIsTold(String word, Severity severity) {
+    void poolThatIsNotOnlineFails(String word, Severity severity) {
         with("zfs", "rpool " + word)
                 .judged()
                 .failsAs(severity, "the pool rpool is " + word)
@@ -147,7 +147,7 @@ final class RedundancyTest {
     }
 
     @Test
-    void errorsOfACompletePoolAreTold() {
+    void errorsOnOnlinePoolFail() {
         pools = section("pools", """
                   pool: rpool
                  state: ONLINE
@@ -159,7 +159,7 @@ final class RedundancyTest {
     }
 
     @Test
-    void aPoolThatWasMadeForOtherSectorsIsWell() {
+    void nonNativeBlockSizePasses() {
         pools = section("pools", """
                   pool: rpool
                  state: ONLINE
@@ -171,13 +171,13 @@ final class RedundancyTest {
     }
 
     @Test
-    void aFullPoolIsTold() {
+    void fullPoolFails() {
         full = "rpool\t41\ntank\t98";
         judged().failsAs(Severity.HIGH, "the pool tank is 98 % full");
     }
 
     @Test
-    void copiesThatAreGoneAreTold() {
+    void lostMirrorDevicesFail() {
         with("volumes", VOLUMES.replace(" AA ", " AD ")).judged().fails("a device of volume pve-safe has failed");
         with("volumes", VOLUMES)
                 .with("btrfs", "1f2e-uuid 2")
@@ -187,13 +187,13 @@ final class RedundancyTest {
 
     @ParameterizedTest
     @CsvSource({"8, expects to fail soon", "24, expects to fail soon", "16, expects to fail soon"})
-    void aDiskThatExpectsToFailIsTold(int status, String because) {
+    void predictedDiskFailureFails(int status, String because) {
         disks = "sda 0\nsdb " + status;
         judged().failsAs(Severity.HIGH, "the disk sdb " + because);
     }
 
     @Test
-    void aThinPoolIsFullByItsDataOrItsMetadata() {
+    void thinPoolWithFullDataOrMetadataFails() {
         with("volumes", VOLUMES.replace("1072553/", "2050000/"))
                 .judged()
                 .failsAs(Severity.HIGH, "the thin pool pve-data has 92 % of its data in use");
@@ -208,7 +208,7 @@ final class RedundancyTest {
 
     @ParameterizedTest
     @CsvSource({"27, 91, MEDIUM", "27, 99, HIGH"})
-    void aFullFileSystemIsTold(String old, String percent, Severity severity) {
+    void fullFileSystemFails(String old, String percent, Severity severity) {
         with("space", SPACE.replace(old + "%", percent + "%"))
                 .judged()
                 .failsAs(severity, "/ is %s %% full".formatted(percent));
@@ -217,12 +217,12 @@ final class RedundancyTest {
     // ------------------------------------------------------------------ unknown
 
     @Test
-    void disksThatWereNotAskedMayFail() {
+    void unreadableDisksAreUnknown() {
         bench(new Redundancy(), source().silent("storage.disks", "it took too long"))
                 .cannotTell("could not be read: it took too long");
     }
 
-    // The following inputs are written after md.c, dm-raid.c, dm-raid1.c and zpool_main.c. They are not recordings.
+    // The following inputs are based on md.c, dm-raid.c, dm-raid1.c and zpool_main.c. They are not recordings.
 
     @ParameterizedTest
     @CsvSource({
@@ -287,7 +287,7 @@ final class RedundancyTest {
         "Mismatch between pool hostid and system hostid on imported pool, 0, '12 data errors', 12 data errors",
         "Mismatch between pool hostid and system hostid on imported pool, 7, No known data errors, sda ONLINE 0 0 7"
     })
-    void harmlessRemarkHidesNoZfsErrors(String status, int checksum, String errors, String message) {
+    void harmlessStatusDoesNotHideZfsErrors(String status, int checksum, String errors, String message) {
         pools = section("pools", """
                   pool: rpool
                  state: ONLINE

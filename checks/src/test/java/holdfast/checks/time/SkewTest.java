@@ -12,17 +12,17 @@ final class SkewTest {
     }
 
     @Test
-    void membersThatAgreePass() {
+    void synchronizedMembersPass() {
         bench(new Skew(), at(10, 5), at(-20, 5), at(0, 2)).passes("3 members agree to 30 ms (±10 ms)");
     }
 
     @Test
-    void aControllerWhoseOwnClockIsWrongDoesNotMatter() {
+    void controllerClockDoesNotMatter() {
         bench(new Skew(), at(3_600_000, 5), at(3_600_010, 5)).passes("agree to 10 ms");
     }
 
     @Test
-    void membersThatAreApartBeyondTheDoubtFail() {
+    void skewBeyondUncertaintyFails() {
         bench(new Skew(), at(0, 10), at(700, 10), at(100, 5))
                 .fails(
                         "the clocks of pve1 and pve2 are 700 ms apart (measured to ±20 ms), which exceeds the limit of 500 ms")
@@ -33,7 +33,7 @@ final class SkewTest {
     }
 
     @Test
-    void theLimitIsThePolicys() {
+    void policySetsLimit() {
         bench(new Skew(), at(0, 1), at(60, 1)).passes();
         bench(new Skew(), at(0, 1), at(60, 1))
                 .under("time: { max_skew_ms: 50 }")
@@ -41,55 +41,55 @@ final class SkewTest {
     }
 
     @Test
-    void aDifferenceWithinTheDoubtIsNotAFailure() {
+    void excessWithinUncertaintyIsUnknown() {
         bench(new Skew(), at(0, 100), at(550, 100)).cannotTell("the measurement is only good to ±200 ms");
     }
 
     @Test
-    void aWayThatIsTooSlowToMeasureIsNotAPass() {
+    void highLatencyIsUnknown() {
         bench(new Skew(), at(0, 300), at(20, 300)).cannotTell("too slow to measure 500 ms: ±600 ms");
     }
 
     @Test
-    void aDifferenceBelowTheLimitIsNoPassWhenTheDoubtReachesBeyondIt() {
+    void skewBelowLimitIsUnknownIfUncertaintyExceedsLimit() {
         bench(new Skew(), at(0, 150), at(450, 150)).cannotTell("±300 ms");
     }
 
     @Test
-    void oneBadlyMeasuredMemberDoesNotHideAPairThatIsSurelyApart() {
+    void impreciseMemberDoesNotHideCertainSkew() {
         bench(new Skew(), at(0, 10), at(700, 10), at(750, 600)).fails("pve1 and pve2 are 700 ms apart");
     }
 
     @Test
-    void aBadlyMeasuredMemberInTheMiddleIsNotAPass() {
+    void impreciseMemberPreventsPass() {
         bench(new Skew(), at(0, 1), at(5, 600), at(10, 1)).cannotTell("too slow to measure 500 ms");
     }
 
     @Test
-    void aMemberWithoutAClockIsNotAPass() {
+    void unreadableClockIsUnknown() {
         bench(new Skew(), at(0, 1), at(1, 1), new FakeSource().clockUnread("not read"))
                 .cannotTell("the clock of pve3 could not be read; the other clocks agree");
     }
 
     @Test
-    void aDifferenceThatWasSeenIsAFailureEvenWhenOneMemberIsSilent() {
+    void unreadableClockDoesNotHideSkew() {
         bench(new Skew(), at(0, 1), at(900, 1), new FakeSource().clockUnread("not read"))
                 .fails("900 ms apart");
     }
 
     @Test
-    void oneClockAloneTellsNothing() {
+    void singleReadableClockIsUnknown() {
         bench(new Skew(), at(0, 1), new FakeSource().clockUnread("not read"))
                 .cannotTell("the clocks of fewer than two members could be read");
     }
 
     @Test
-    void oneMemberAloneHasNothingToCompareWith() {
+    void singleMemberIsSkipped() {
         bench(new Skew(), at(0, 1)).skips("only one member of this cluster was scanned");
     }
 
     @Test
-    void clocksAreNotPushedTogether() {
+    void clocksAreNeverStepped() {
         bench(new Skew(), at(0, 10), at(700, 10)).refusesToMend("without a step");
     }
 }

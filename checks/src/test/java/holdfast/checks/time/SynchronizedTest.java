@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class SynchronizedTest {
 
-    /** Ten minutes after the sample of chronyc tracking was taken, on a genuine node. */
+    /** Ten minutes after the chronyc tracking sample was recorded on a real node. */
     private static final long NOW = 1_795_301_952L + 600;
 
     private static final String TRACKING =
@@ -32,7 +32,7 @@ final class SynchronizedTest {
         return bench(new Synchronized(), new FakeSource().answers("time.state", text));
     }
 
-    /** What the probe prints where these daemons run. */
+    /** Returns the probe output of a node on which these daemons are running. */
     private static String node(Set<String> running, String... answers) {
         List<String> units = new ArrayList<>();
         for (String unit : List.of("chrony", "systemd-timesyncd", "ntpsec", "ntp", "openntpd")) {
@@ -69,14 +69,14 @@ final class SynchronizedTest {
     // ------------------------------------------------------------------ chrony
 
     @Test
-    void chronyThatFollowsASourcePasses() {
+    void chronyWithSelectedSourcePasses() {
         on(chrony(TRACKING, SOURCES))
                 .passes("chrony follows 172.17.0.2, 0.0 ms off")
                 .neverPassesUnread();
     }
 
     @Test
-    void anOffsetWithinThePolicyPassesAndOneBeyondItFails() {
+    void offsetFailsOnlyAbovePolicyLimit() {
         String offset = TRACKING.replace("0.000000607", "-0.0995");
         on(chrony(offset, SOURCES)).passes("99.5 ms off");
         on(chrony(offset, SOURCES))
@@ -85,7 +85,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void aClockThatFollowsOnlyItselfIsNotSynchronised() {
+    void localClockOnlyFails() {
         on(chrony(
                         "7F7F0101,,10,1795301952.712753031,0.000000000,0.0,0.0,0.0,0.0,0.0,0.0,0.0,64.0,Normal",
                         "^,?,192.0.2.1,0,6,0,4294967295,0.0,0.0,0.0"))
@@ -93,7 +93,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void anUnsynchronisedChronyFails() {
+    void unsynchronizedChronyFails() {
         on(chrony(
                         "00000000,,0,0.000000000,0.000000000,0.000000000,0.000000000,0.000,0.000,0.000,1.000000000,1.000000000,0.0,Not synchronised",
                         "^,?,192.0.2.1,0,6,0,4294967295,0.0,0.0,0.0"))
@@ -102,37 +102,37 @@ final class SynchronizedTest {
     }
 
     @Test
-    void aSourceThatIsNotSelectedIsNone() {
+    void unselectedSourceDoesNotCount() {
         on(chrony(TRACKING, SOURCES.replace("^,*", "^,x"))).fails("chrony has selected none of its sources");
         on(chrony(TRACKING, SOURCES.replace("^,*", "^,?"))).fails("chrony has selected none of its sources");
         on(chrony(TRACKING, "")).fails("chrony has selected none of its sources");
     }
 
     @Test
-    void aReferenceClockAndAPeerAreSourcesToo() {
+    void referenceClockAndPeerCountAsSources() {
         on(chrony(TRACKING, SOURCES.replace("^,*", "#,*"))).passes();
         on(chrony(TRACKING, SOURCES.replace("^,*", "=,*"))).passes();
     }
 
     @Test
-    void anUpdateThatIsTooOldFails() {
+    void staleUpdateFails() {
         String twoHours = TRACKING.replace("1795301952.712753031", (NOW - 7200) + ".0");
         on(chrony(twoHours, SOURCES)).fails("chrony's last update from 172.17.0.2 is 120 minutes old");
     }
 
     @Test
-    void aSlowPollMakesAnOldUpdateARecentOne() {
+    void longPollIntervalAllowsOlderUpdate() {
         String twoHours = TRACKING.replace("1795301952.712753031", (NOW - 7200) + ".0");
         on(chrony(twoHours.replace(",2.0,Normal", ",2048.0,Normal"), SOURCES)).passes();
     }
 
     @Test
-    void aLeapSecondIsNoFault() {
+    void leapSecondPasses() {
         on(chrony(TRACKING.replace("Normal", "Insert second"), SOURCES)).passes();
     }
 
     @Test
-    void aChronyThatDoesNotAnswerIsUnknown() {
+    void unresponsiveChronyIsUnknown() {
         on(node(
                         Set.of("chrony"),
                         section("chrony-tracking", "506 Cannot talk to daemon", 1),
@@ -141,7 +141,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void aDaemonThatSomebodyStartedByHandIsSeen() {
+    void manuallyStartedDaemonIsDetected() {
         String strays = section("strays", "chronyd (process 4711)");
         on(chrony(TRACKING, SOURCES).replace(section("strays", ""), strays))
                 .fails(
@@ -151,19 +151,19 @@ final class SynchronizedTest {
     }
 
     @Test
-    void maskedChronyIsToldWithTheWayBack() {
+    void maskedChronyFailsWithUnmaskAdvice() {
         on(node(List.of("Id=chrony.service\nActiveState=inactive\nUnitFileState=masked"), "no"))
                 .fails("no time daemon is running: chrony.service is masked")
                 .advising("systemctl unmask chrony");
     }
 
     @Test
-    void noDaemonAtAllFails() {
+    void noDaemonFails() {
         on(node(Set.of())).fails("no time daemon runs").advising("systemctl enable --now chrony");
     }
 
     @Test
-    void twoDaemonsPullAtTheSameClock() {
+    void twoDaemonsConflict() {
         on(node(
                         Set.of("chrony", "systemd-timesyncd"),
                         section("chrony-tracking", TRACKING),
@@ -173,7 +173,7 @@ final class SynchronizedTest {
                 .advising("systemctl disable --now systemd-timesyncd");
     }
 
-    // ------------------------------------------------------------------ the others
+    // ------------------------------------------------------------------ other daemons
 
     private static final String TIMESYNC = """
             FallbackNTPServers=0.debian.pool.ntp.org 1.debian.pool.ntp.org
@@ -184,7 +184,7 @@ final class SynchronizedTest {
             """;
 
     @Test
-    void timesyncdWithAnAnswerPasses() {
+    void timesyncdWithResponsePasses() {
         on(node(
                         Set.of("systemd-timesyncd"),
                         section("timesyncd", TIMESYNC),
@@ -194,7 +194,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void timesyncdWhoseServerIsGoneFails() {
+    void timesyncdWithUnreachableServerFails() {
         on(node(
                         Set.of("systemd-timesyncd"),
                         section("timesyncd", TIMESYNC),
@@ -205,7 +205,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void timesyncdWithoutAnAnswerFails() {
+    void timesyncdWithoutResponseFails() {
         on(node(
                         Set.of("systemd-timesyncd"),
                         section("timesyncd", "ServerName=0.debian.pool.ntp.org\nServerAddress=192.0.2.1")))
@@ -213,7 +213,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void timesyncdOnAnUnsynchronisedKernelFails() {
+    void timesyncdWithUnsynchronizedKernelFails() {
         on(node(
                         List.of("Id=systemd-timesyncd.service\nActiveState=active\nUnitFileState=enabled"),
                         "no",
@@ -234,7 +234,7 @@ final class SynchronizedTest {
             """;
 
     @Test
-    void ntpsecWithASelectedPeerPasses() {
+    void ntpsecWithSelectedPeerPasses() {
         on(node(Set.of("ntpsec"), section("ntp-rv", NTP_VARIABLES), section("ntp-peers", NTP_PEERS)))
                 .passes("ntpsec follows 192.0.2.1, 2.3 ms off")
                 .neverPassesUnread();
@@ -259,7 +259,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void ntpsecWithoutASelectedPeerFails() {
+    void ntpsecWithoutSelectedPeerFails() {
         on(node(
                         Set.of("ntpsec"),
                         section("ntp-rv", NTP_VARIABLES),
@@ -273,7 +273,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void ntpsecThatRefusesToAnswerIsUnknown() {
+    void ntpsecRefusingQueriesIsUnknown() {
         on(node(
                         Set.of("ntpsec"),
                         section("ntp-rv", "ntpq: read: Connection refused"),
@@ -282,7 +282,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void openntpdThatIsSyncedPasses() {
+    void synchronizedOpenntpdPasses() {
         on(node(Set.of("openntpd"), section("openntpd", "4/4 peers valid, clock synced, stratum 3\n")))
                 .passes("openntpd follows its peers")
                 .neverPassesUnread();
@@ -291,27 +291,27 @@ final class SynchronizedTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"0/4 peers valid, clock unsynced", "4/4 peers valid, clock unsynced, clock offset is 843.2ms"})
-    void openntpdThatIsNotSyncedFails(String status) {
+    void unsynchronizedOpenntpdFails(String status) {
         on(node(Set.of("openntpd"), section("openntpd", status))).fails("openntpd reports 'clock unsynced'");
     }
 
     @Test
-    void aLargeOffsetOfOpenntpdFails() {
+    void openntpdWithLargeOffsetFails() {
         on(node(
                         Set.of("openntpd"),
                         section("openntpd", "4/4 peers valid, clock synced, stratum 3, clock offset is -843.2ms")))
                 .fails("the clock is 843.2 ms from its peers");
     }
 
-    // ------------------------------------------------------------------ what cannot be told
+    // ------------------------------------------------------------------ unknown
 
     @Test
-    void aNodeWithoutSystemctlIsNotAPass() {
+    void missingSystemctlIsUnknown() {
         bench(new Synchronized(), new FakeSource().fails("time.state", 127, "systemctl is not installed"))
                 .cannotTell("systemctl is not installed");
     }
 
-    // ------------------------------------------------------------------ the fix
+    // ------------------------------------------------------------------ fix
 
     private static final String TWO_SERVERS = "time: { servers: [ntp1.example.org, 192.0.2.7] }";
     private static final String NOT_SYNCHRONISED =
@@ -339,7 +339,7 @@ final class SynchronizedTest {
                 .orElseThrow();
     }
 
-    /** What the probe prints where chrony is not installed. */
+    /** Returns the probe output of a node without chrony. */
     private static String without(String packages, List<String> units, String... answers) {
         return section("chronyd", "", 127)
                 + section("packages", packages, 1)
@@ -352,7 +352,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void thePolicysServersAreWrittenWhereChronyFollowsNone() {
+    void policyServersAreWrittenIfChronyHasNoSource() {
         on(chrony(NOT_SYNCHRONISED, "")).under(TWO_SERVERS).mendedBy(steps -> {
             assertThat(steps.changes())
                     .startsWith(WRITTEN.toArray(Change[]::new))
@@ -369,7 +369,7 @@ final class SynchronizedTest {
     private static final String SOURCES_OF_NOBODY = "^,?,192.0.2.1,0,6,0,4294967295,0.0,0.0,0.0";
 
     @Test
-    void theFileHoldsOneLineForEachServer() {
+    void sourcesFileHasOneLinePerServer() {
         on(chrony(NOT_SYNCHRONISED, "")).under(TWO_SERVERS).offers(FILE, """
                 # Written by holdfast for the check time.synchronized.
                 server ntp1.example.org iburst
@@ -378,19 +378,19 @@ final class SynchronizedTest {
     }
 
     @Test
-    void withoutServersInThePolicyARunningChronyIsLeft() {
+    void runningChronyIsNotFixedWithoutPolicyServers() {
         on(chrony(NOT_SYNCHRONISED, "")).refusesToMend("the policy names no others");
     }
 
     @Test
-    void whereTheDirectoryIsNotReadNothingIsWritten() {
+    void fixIsRefusedIfSourceDirectoryIsNotIncluded() {
         on(chrony(NOT_SYNCHRONISED, "").replace("sourcedir /etc/chrony/sources.d", "sourcedir /etc/chrony/sources"))
                 .under(TWO_SERVERS)
                 .refusesToMend("chrony's configuration does not read /etc/chrony/sources.d");
     }
 
     @Test
-    void aConfigurationThatChronydDoesNotAcceptIsNotAddedTo() {
+    void fixIsRefusedIfConfigurationIsInvalid() {
         String broken = section(
                 "chrony-config", "Fatal error : Invalid directive at line 1 in file /etc/chrony/conf.d/x.conf", 1);
         on(node(Set.of("chrony"), section("chrony-tracking", NOT_SYNCHRONISED), section("chrony-sources", ""))
@@ -400,7 +400,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void anOffsetIsLeftToSlew() {
+    void offsetIsLeftToSlew() {
         on(chrony(TRACKING.replace("0.000000607", "-0.5"), SOURCES))
                 .under(TWO_SERVERS)
                 .offersNoFix();
@@ -412,7 +412,7 @@ final class SynchronizedTest {
         "inactive, disabled, systemctl enable -q C && systemctl start C, systemctl disable -q C && systemctl stop C",
         "inactive, masked, systemctl unmask -q C && systemctl enable -q C && systemctl start C, systemctl disable -q C && systemctl stop C && systemctl mask -q C"
     })
-    void aStoppedChronyIsStartedAndTakenBackToWhatItWas(String active, String unitFile, String command, String undo) {
+    void fixStartsChronyAndUndoRestoresPreviousState(String active, String unitFile, String command, String undo) {
         String load = unitFile.equals("masked") ? "masked" : "loaded";
         on(node(List.of(unit("chrony", load, active, unitFile)), "no")).mendedBy(steps -> {
             assertThat(steps.changes()).hasSize(1);
@@ -422,7 +422,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void aStoppedChronyReadsThePolicysServersWhenItStarts() {
+    void stoppedChronyLoadsPolicyServersOnStart() {
         on(node(List.of(unit("chrony", "loaded", "inactive", "enabled")), "no"))
                 .under(TWO_SERVERS)
                 .mendedBy(steps -> assertThat(steps.changes())
@@ -432,7 +432,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void theOthersAreStoppedAndDisabled() {
+    void otherDaemonsAreStoppedAndDisabled() {
         on(node(
                         Set.of("chrony", "systemd-timesyncd"),
                         section("chrony-tracking", TRACKING),
@@ -450,7 +450,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void chronyIsInstalledInThePlaceOfADaemonThatFails() {
+    void chronyReplacesFailingDaemon() {
         on(without(
                         "chrony config-files\nsystemd-timesyncd installed\ndpkg-query: no packages found matching ntpsec",
                         List.of(
@@ -477,7 +477,7 @@ final class SynchronizedTest {
     }
 
     @Test
-    void aChronyThatWasNeverThereIsPurgedByAnUndo() {
+    void undoPurgesNewlyInstalledChrony() {
         on(without(
                         "dpkg-query: no packages found matching chrony",
                         List.of(unit("chrony", "not-found", "inactive", ""))))
