@@ -539,7 +539,7 @@ public final class Diagnosis {
                                         port,
                                         days < 0
                                                 ? "has expired, so clients reject it"
-                                                : "is valid for %d days".formatted(days)));
+                                                : "is valid for %s".formatted(Plural.count(days, "day"))));
             } else {
                 findings.unknown.add("%s: no certificate was served".formatted(node));
             }

@@ -15,6 +15,7 @@ import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
+import holdfast.text.Plural;
 import java.util.List;
 
 /** Clients stop working when their token expires, and Proxmox VE gives no warning. */
@@ -57,10 +58,11 @@ public final class ExpiringTokens implements AccessCheck {
                                                         policy.access().tokenMaxDays(), tokenPolicy))))
                 .toList();
         if (tokens.isEmpty()) {
-            return pass("no API token expires within %d days", warn);
+            return pass("no API token expires within %s", Plural.count(warn, "day"));
         }
         return failFor("API tokens that expire soon", tokens)
-                .expected("more than %d days until expiry, or a replacement token in use".formatted(warn))
+                .expected(
+                        "more than %s until expiry, or a replacement token in use".formatted(Plural.count(warn, "day")))
                 .comparedOn("warn-days", warn);
     }
 }

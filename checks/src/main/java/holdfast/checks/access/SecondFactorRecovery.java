@@ -19,6 +19,7 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
+import holdfast.text.Plural;
 import java.util.List;
 
 /** After losing a second factor, an administrator needs recovery keys or help from another administrator. */
@@ -98,11 +99,13 @@ public final class SecondFactorRecovery implements AccessCheck {
             return helpers > 1
                     ? pass("%d administrators can restore each other's access", helpers)
                     : pass(
-                            "%s has %d recovery keys left",
-                            secured.get(0).id(), factors.of(secured.get(0).id()).recoveryKeysLeft());
+                            "%s has %s left",
+                            secured.get(0).id(),
+                            Plural.count(factors.of(secured.get(0).id()).recoveryKeysLeft(), "recovery key"));
         }
         return failFor("the only administrator with a second factor has too few recovery keys left", violations)
-                .expected("%d recovery keys, or a second administrator with a second factor".formatted(wanted))
+                .expected("%s, or a second administrator with a second factor"
+                        .formatted(Plural.count(wanted, "recovery key")))
                 .comparedOn("min-keys", wanted);
     }
 

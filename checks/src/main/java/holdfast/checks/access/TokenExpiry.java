@@ -18,6 +18,7 @@ import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
+import holdfast.text.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,21 +57,27 @@ public final class TokenExpiry implements AccessCheck {
                                                 token.id(),
                                                 token.expires() == 0
                                                         ? "never expires"
-                                                        : "expires on %s, in %s days"
+                                                        : "expires on %s, in %s"
                                                                 .formatted(
                                                                         day(token.expires()),
-                                                                        days(access.now(), token.expires())))),
+                                                                        Plural.count(
+                                                                                days(access.now(), token.expires()),
+                                                                                "day")))),
                         PveumAdvice.modifyToken(
                                 token,
                                 PveumAdvice.expireIn(limit, access.files().knownTokenPolicy()))))
                 .toList();
         if (tokens.isEmpty()) {
             return pass(
-                    "%s within %d days", count(access.liveTokens().size(), "token expires", "tokens expire"), limit);
+                    "%s within %s",
+                    count(access.liveTokens().size(), "token expires", "tokens expire"), Plural.count(limit, "day"));
         }
         return Mending.of(remedy(access, late, limit))
-                .on(failFor("API tokens with no expiry date, or one more than %d days away".formatted(limit), tokens)
-                        .expected("an expiry date at most %d days away".formatted(limit))
+                .on(failFor(
+                                "API tokens with no expiry date, or one more than %s away"
+                                        .formatted(Plural.count(limit, "day")),
+                                tokens)
+                        .expected("an expiry date at most %s away".formatted(Plural.count(limit, "day")))
                         .comparedOn("max-days", limit));
     }
 

@@ -19,6 +19,7 @@ import holdfast.checks.access.Access.Violation;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
+import holdfast.text.Plural;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -71,8 +72,9 @@ public final class TokenRotation implements AccessCheck {
         if (!old.isEmpty()) {
             List<Violation> all = new ArrayList<>(old);
             all.addAll(unknown);
-            Verdict.Fail fail = failFor("API tokens with secrets older than %d days".formatted(limit), old)
-                    .expected("secrets at most %d days old".formatted(limit));
+            Verdict.Fail fail = failFor(
+                            "API tokens with secrets older than %s".formatted(Plural.count(limit, "day")), old)
+                    .expected("secrets at most %s old".formatted(Plural.count(limit, "day")));
             return Access.comparedOn(fail, unknown)
                     .comparedOn("max-days", limit)
                     .evidence(all.stream().map(Violation::evidence).toList());
@@ -83,8 +85,9 @@ public final class TokenRotation implements AccessCheck {
                     .severity(Severity.LOW);
         }
         return pass(
-                "%s at most %d days old",
-                count(access.liveTokens().size(), "token has a secret", "tokens have secrets"), limit);
+                "%s at most %s old",
+                count(access.liveTokens().size(), "token has a secret", "tokens have secrets"),
+                Plural.count(limit, "day"));
     }
 
     private static Optional<LocalDate> since(Token token, Optional<AccessList> list) {
@@ -100,8 +103,11 @@ public final class TokenRotation implements AccessCheck {
                 token.id(),
                 line(
                         token.line(),
-                        "token %s: the secret dates from %s (%s days old)"
-                                .formatted(token.id(), since, today.toEpochDay() - since.toEpochDay())),
+                        "token %s: the secret dates from %s (%s old)"
+                                .formatted(
+                                        token.id(),
+                                        since,
+                                        Plural.count(today.toEpochDay() - since.toEpochDay(), "day"))),
                 "create a replacement token with the same permissions: holdfast token rotate %s --secret-file FILE"
                         .formatted(PveumAdvice.word(token.id())),
                 "once the old token is no longer used, repeat that command or run: "

@@ -11,6 +11,7 @@ import holdfast.check.Verdict;
 import holdfast.memory.Memory;
 import holdfast.policy.Policy;
 import holdfast.probe.Reading;
+import holdfast.text.Plural;
 import java.time.LocalDate;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -66,7 +67,7 @@ final class Unused {
                     }
                 });
         if (unused.isEmpty()) {
-            return pass("%s was used or created within the last %d days", all, wanted);
+            return pass("%s was used or created within the last %s", all, Plural.count(wanted, "day"));
         }
         if (since.isAfter(limit)) {
             return notApplicable(
@@ -77,7 +78,7 @@ final class Unused {
                     names(unused.keySet().stream().map(Account::id).toList()));
         }
         return failFor(
-                        "accounts with no recorded use in the last %d days".formatted(wanted),
+                        "accounts with no recorded use in the last %s".formatted(Plural.count(wanted, "day")),
                         unused.entrySet().stream()
                                 .map(one -> violation(
                                         Fault.of("unused", one.getKey().id())
@@ -97,7 +98,7 @@ final class Unused {
                                                                                 .formatted(since.toString())))),
                                         one.getKey().advice()))
                                 .toList())
-                .expected("activity within the last %d days".formatted(wanted))
+                .expected("activity within the last %s".formatted(Plural.count(wanted, "day")))
                 .comparedOn("max-days", wanted);
     }
 }

@@ -13,6 +13,7 @@ import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.text.Recipient;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,7 +99,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                     facts,
                     policy);
         }
-        String old = "%d hours".formatted(age.toHours());
+        String old = Plural.count(age.toHours(), "hour");
         if (age.toHours() >= policy.backup().maxHours()) {
             return failed(
                     FaultId.of("too-old"),
@@ -232,8 +233,8 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                                                 .map(job -> FaultId.of(
                                                         "job", job.file(), job.program(), job.isWithoutCluster()))
                                                 .toList())))
-                .expected("a backup on another disk or machine, at most %d hours old"
-                        .formatted(policy.backup().maxHours()))
+                .expected("a backup on another disk or machine, at most %s old"
+                        .formatted(Plural.count(policy.backup().maxHours(), "hour")))
                 .actual(actual)
                 .evidence(evidence)
                 .remedy(DailyCopy.remedy(

@@ -150,15 +150,15 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         }
         int covered = guests.size() - lacking.size();
         if (covered == 0) {
-            return notApplicable("no guest is older than %d days", days);
+            return notApplicable("no guest is older than %s", Plural.count(days, "day"));
         }
         List<String> excluded = all.stream()
                 .flatMap(one -> one.excluded().stream().map(disk -> one.guest().serviceId() + " " + disk.disk()))
                 .toList();
         return pass(
-                "%s from the last %d days on another machine%s%s",
+                "%s from the last %s on another machine%s%s",
                 covered == 1 ? "the guest has a backup" : "all %d guests have a backup".formatted(covered),
-                days,
+                Plural.count(days, "day"),
                 lacking.isEmpty() ? "" : "; new guests that need none yet: %d".formatted(lacking.size()),
                 excluded.isEmpty() ? "" : "; data disks excluded by backup=0: " + Plural.list(excluded, NAMED));
     }
@@ -182,12 +182,12 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                     .allMatch(one -> one.near()
                             .filter(now.minus(Duration.ofDays(days))::isBefore)
                             .isPresent());
-            messages.add("%s of %d guests %s no backup from the last %d days%s: %s"
+            messages.add("%s of %d guests %s no backup from the last %s%s: %s"
                     .formatted(
                             without.size(),
                             guests,
                             Plural.of(without.size(), "has", "have"),
-                            days,
+                            Plural.count(days, "day"),
                             allNear ? ", except on the same node" : " on another machine",
                             names(without)));
             without.forEach(one -> evidence.add(evidence(one, now)));
@@ -224,7 +224,8 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                                 without.stream().map(Guests::missingId),
                                 partial.stream().flatMap(Guests::excludedIds)))
                 .comparedOn("max-days", days)
-                .expected("a backup of each guest on another machine, at most %d days old".formatted(days))
+                .expected("a backup of each guest on another machine, at most %s old"
+                        .formatted(Plural.count(days, "day")))
                 .actual(without.isEmpty() ? "incomplete for " + names(partial) : "none for " + names(without))
                 .evidence(evidence)
                 .advice(advice.toArray(String[]::new));
@@ -236,10 +237,10 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                         one.guest().serviceId(),
                         one.guest().node(),
                         one.away()
-                                .map(time -> "the newest backup is " + days(time, now) + " days old")
+                                .map(time -> "the newest backup is " + Plural.count(days(time, now), "day") + " old")
                                 .or(() -> one.near()
-                                        .map(time ->
-                                                "backed up on the same node only, " + days(time, now) + " days old"))
+                                        .map(time -> "backed up on the same node only, "
+                                                + Plural.count(days(time, now), "day") + " old"))
                                 .orElse("none"),
                         one.defects().stream()
                                 .map(defect -> "; " + defect.text())

@@ -14,6 +14,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Certificates.Certificate;
+import holdfast.text.Plural;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -115,12 +116,14 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
         Held soonest = held.stream()
                 .min(Comparator.comparing((Held one) -> !one.fails(now, days)).thenComparing(Held::notAfter))
                 .orElseThrow();
-        String expected = "more than %d days left (a warning below %d)".formatted(failDays, warnDays);
+        String expected = "more than %s left (a warning below %d)".formatted(Plural.count(failDays, "day"), warnDays);
         if (soonest.expired(now)) {
             return FaultId.addTo(
                             fail(
-                                    "%s expired %s days ago, on %s",
-                                    soonest.file(), -soonest.daysLeft() - 1, day(soonest.notAfter())),
+                                    "%s expired %s ago, on %s",
+                                    soonest.file(),
+                                    Plural.count(-soonest.daysLeft() - 1, "day"),
+                                    day(soonest.notAfter())),
                             ids(held, now, policy))
                     .expected(expected)
                     .actual("expired")
@@ -130,21 +133,22 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
         if (soonest.fails(now, days)) {
             Verdict.Fail fail = FaultId.addTo(
                             fail(
-                                    "%s expires in %s days, on %s%s",
+                                    "%s expires in %s, on %s%s",
                                     soonest.file(),
-                                    soonest.daysLeft(),
+                                    Plural.count(soonest.daysLeft(), "day"),
                                     day(soonest.notAfter()),
                                     soonest.renewed()
                                             .map(": pveupdate should have renewed it with %d days left"::formatted)
                                             .orElse("")),
                             ids(held, now, policy))
                     .expected(expected)
-                    .actual("%s days left".formatted(soonest.daysLeft()))
+                    .actual("%s left".formatted(Plural.count(soonest.daysLeft(), "day")))
                     .evidence(evidence)
                     .remedy(remedy(held, facts, policy));
             return soonest.daysLeft() < failDays ? fail : fail.severity(Severity.LOW);
         }
-        return pass("the next certificate to expire is %s, in %s days", soonest.file(), soonest.daysLeft());
+        return pass(
+                "the next certificate to expire is %s, in %s", soonest.file(), Plural.count(soonest.daysLeft(), "day"));
     }
 
     /** Proxmox VE renews only certificates that the cluster CA has signed. */
@@ -169,7 +173,8 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
 
     private static String words(Held one) {
         return one.trouble().isEmpty()
-                ? "%s: valid until %s, %s days left".formatted(one.file(), day(one.notAfter()), one.daysLeft())
+                ? "%s: valid until %s, %s left"
+                        .formatted(one.file(), day(one.notAfter()), Plural.count(one.daysLeft(), "day"))
                 : "%s: %s".formatted(one.file(), one.trouble());
     }
 

@@ -6,6 +6,7 @@ import holdfast.probe.Reading;
 import holdfast.proxmox.ApiEndpoint;
 import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Certificates.Certificate;
+import holdfast.text.Plural;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,8 +98,8 @@ final class Reissue {
         }
         if (authority.daysLeft(now) <= AUTHORITY_DAYS) {
             return Optional.of(Remedy.refused(
-                    "the cluster CA expires in %d days, and a certificate signed now would expire with it"
-                            .formatted(authority.daysLeft(now)),
+                    "the cluster CA expires in %s, and a certificate signed now would expire with it"
+                            .formatted(Plural.count(authority.daysLeft(now), "day")),
                     "plan to replace the CA, and renew the node certificate at the same time"));
         }
         if (certificates.node() instanceof Reading.Known<Certificate>(var current)

@@ -19,6 +19,7 @@ import holdfast.proxmox.AcmeOrders;
 import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Certificates.Certificate;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,7 +75,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                             timer.active(),
                             timer.unitFile(),
                             current(facts)
-                                    .map(one -> ", which has %s days left".formatted(days(one, facts)))
+                                    .map(one -> ", which has %s left".formatted(Plural.count(days(one, facts), "day")))
                                     .orElse(""))
                     .comparedOn("timer-state", timer.active(), timer.unitFile())
                     .comparedOn("issuer", issuer(facts))
@@ -115,13 +116,14 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
             when isOverdue(certificate, orders, facts.now()) ->
                 notStarted(
                         FaultId.of("renewal-overdue"),
-                        "the certificate has %s days left and has not been renewed".formatted(days(certificate, facts)),
+                        "the certificate has %s left and has not been renewed"
+                                .formatted(Plural.count(days(certificate, facts), "day")),
                         facts,
                         orders);
             case Reading.Known<Certificate>(var certificate) ->
                 pass(
-                        "pve-daily-update.timer checks daily whether the certificate needs renewal; %s days left",
-                        days(certificate, facts));
+                        "pve-daily-update.timer checks daily whether the certificate needs renewal; %s left",
+                        Plural.count(days(certificate, facts), "day"));
         };
     }
 
@@ -163,8 +165,8 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
 
     private static Verdict failed(Facts facts, Certificate certificate, AcmeOrders orders, AcmeOrders.Order order) {
         Verdict.Fail fail = fail(
-                        "the certificate has %s days left, and the last ACME order failed: %s",
-                        days(certificate, facts), order.ended())
+                        "the certificate has %s left, and the last ACME order failed: %s",
+                        Plural.count(days(certificate, facts), "day"), order.ended())
                 .comparedOn("order-failed")
                 .comparedOn("issuer", certificate.issuer())
                 .expected("a successful order")

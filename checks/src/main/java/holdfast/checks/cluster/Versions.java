@@ -97,7 +97,7 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
                     .evidence(evidence)
                     .remedy(Remedy.refused(
                             "upgrades must be planned and run manually",
-                            "upgrade %s, one at a time (for a major version, follow the upgrade guide and run 'pve8to9 --full' first): apt update && apt full-upgrade"
+                            "upgrade %s, one node at a time (for a major version, follow the upgrade guide and run 'pve8to9 --full' first): apt update && apt full-upgrade"
                                     .formatted(String.join(", ", behind)),
                             "until then, migrate running guests only to members with the same or a newer version"));
         }

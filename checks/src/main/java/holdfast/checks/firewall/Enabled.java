@@ -21,6 +21,7 @@ import holdfast.probe.Sections;
 import holdfast.proxmox.ClusterFiles;
 import holdfast.proxmox.Membership;
 import holdfast.proxmox.ServiceState;
+import holdfast.text.Plural;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -275,9 +276,9 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             long left = enable + TRIAL_SECONDS - facts.now().getEpochSecond();
             return Optional.of(fail(
                             left > 0
-                                    ? "the firewall is enabled only for a trial, which ends in %d seconds"
-                                    : "the firewall is disabled: its trial ended %d seconds ago",
-                            Math.abs(left))
+                                    ? "the firewall is enabled only for a trial, which ends in %s"
+                                    : "the firewall is disabled: its trial ended %s ago",
+                            Plural.count(Math.abs(left), "second"))
                     .comparedOn(left > 0 ? "trial-running" : "trial-ended")
                     .expected("enable: 1 in cluster.fw")
                     .actual("enable: " + enable)

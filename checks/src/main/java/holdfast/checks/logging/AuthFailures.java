@@ -18,6 +18,7 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -126,11 +127,13 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
                         "%s from any one address or for any one user in the last 24 hours (limit: %d)",
                         all.isEmpty()
                                 ? "no failed logins"
-                                : "at most %d failed logins"
-                                        .formatted(all.stream()
-                                                .mapToLong(Group::count)
-                                                .max()
-                                                .orElse(0)),
+                                : "at most %s"
+                                        .formatted(Plural.count(
+                                                all.stream()
+                                                        .mapToLong(Group::count)
+                                                        .max()
+                                                        .orElse(0),
+                                                "failed login")),
                         limit)
                 : unknown("the failed logins could not be read on every member: %s", silent.getFirst());
     }

@@ -13,6 +13,7 @@ import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
+import holdfast.text.Plural;
 import java.util.Comparator;
 import java.util.List;
 
@@ -51,13 +52,15 @@ public final class MaxAuthTries implements Check.OfNode<Sshd> {
         if (failing.isEmpty()) {
             return facts.otherServer().isPresent()
                     ? unknown("%s", facts.otherServer().get())
-                    : pass("sshd allows at most %d login attempts per connection", limit);
+                    : pass("sshd allows at most %s per connection", Plural.count(limit, "login attempt"));
         }
         Sshd.Caller first = failing.get(0);
         return FaultId.addTo(
                         fail(
-                                "sshd allows %d login attempts per connection instead of %d: %s",
-                                tries(first), limit, facts.written().explain(KEYWORD, first)),
+                                "sshd allows %s per connection instead of %d: %s",
+                                Plural.count(tries(first), "login attempt"),
+                                limit,
+                                facts.written().explain(KEYWORD, first)),
                         facts.ids(failing, KEYWORD, KEYWORD))
                 .comparedOn("too-many-attempts", limit)
                 .expected("max_auth_tries: %d".formatted(limit))
