@@ -122,7 +122,8 @@ final class AccessDiffTest {
                 .containsExactly(new Difference(
                         Kind.MORE, What.ACL, "Administrator on / for carol@pve", "", "propagated", 11, true));
         assertThat(changed("group:admins:alice@pve:", "group:admins:alice@pve,ci@pve:"))
-                .containsExactly(new Difference(Kind.MORE, What.MEMBER, "ci@pve in @admins", "", "a member", 7, true));
+                .containsExactly(
+                        new Difference(Kind.MORE, What.MEMBER, "ci@pve in @admins", "", "group member", 7, true));
         assertThat(changed("token:alice@pve!laptop:0:0::", "token:alice@pve!laptop:0:0::\ntoken:ci@pve!second:0:1::"))
                 .containsExactly(new Difference(
                         Kind.MORE, What.TOKEN, "ci@pve!second", "", "privilege separation, never expires", 7, false));
@@ -136,10 +137,10 @@ final class AccessDiffTest {
     void removalsAreReported() {
         assertThat(changed("acl:0:/vms/100:ci@pve!deploy:Backup:\n", ""))
                 .containsExactly(new Difference(
-                        Kind.LESS, What.ACL, "Backup on /vms/100 for ci@pve!deploy", "not below", "", 0, false));
+                        Kind.LESS, What.ACL, "Backup on /vms/100 for ci@pve!deploy", "not propagated", "", 0, false));
         assertThat(changed("gone@pve", ""))
                 .containsExactly(
-                        new Difference(Kind.LESS, What.MEMBER, "gone@pve in @operators", "a member", "", 0, false));
+                        new Difference(Kind.LESS, What.MEMBER, "gone@pve in @operators", "group member", "", 0, false));
         assertThat(changed("user:carol@pve:0:1893499200:::::left:\n", ""))
                 .containsExactly(new Difference(
                         Kind.LESS, What.USER, "carol@pve", "disabled, expires 2030-01-01", "", 0, false));
@@ -179,7 +180,7 @@ final class AccessDiffTest {
                         What.TOKEN,
                         "ci@pve!deploy",
                         "privilege separation, expires 2030-01-01",
-                        "all that its user may, never expires",
+                        "no privilege separation, never expires",
                         5,
                         false));
         assertThat(changed("acl:0:/vms/100", "acl:1:/vms/100"))
@@ -187,7 +188,7 @@ final class AccessDiffTest {
                         Kind.OTHERWISE,
                         What.ACL,
                         "Backup on /vms/100 for ci@pve!deploy",
-                        "not below",
+                        "not propagated",
                         "propagated",
                         13,
                         false));

@@ -142,17 +142,17 @@ final class AccessMatrixTest {
                         acl:1:/:root@pam!mon:PVEAuditor:
                         """, EVERYTHING)))
                 .containsExactly(
-                        "a@pve: PVEAuditor on /, acl line 11 for @g",
-                        "a@pve!both: PVEVMAdmin on /vms, acl line 13; limited to the permissions of a@pve: 1 of 18 privileges",
-                        "a@pve!old (expired): PVEAuditor on /, acl line 11 for @g; all that a@pve may",
-                        "a@pve!whole: PVEAuditor on /, acl line 11 for @g; all that a@pve may",
-                        "gone@pve (no such user): PVEAuditor on /, acl line 11 for @g",
-                        "off@pve (disabled): PVEAuditor on /, acl line 11 for @g",
-                        "off@pve!tok (user disabled): PVEAuditor on /, acl line 11 for @g; all that off@pve may",
-                        "old@pve (expired): PVEVMUser on /vms, acl line 12, not below",
-                        "old@pve!tok (user expired): PVEVMUser on /vms, acl line 12, not below; all that old@pve may",
+                        "a@pve: PVEAuditor on /, user.cfg line 11 via @g",
+                        "a@pve!both: PVEVMAdmin on /vms, user.cfg line 13; limited to the permissions of a@pve: 1 of 18 privileges",
+                        "a@pve!old (expired): PVEAuditor on /, user.cfg line 11 via @g; inherited from a@pve",
+                        "a@pve!whole: PVEAuditor on /, user.cfg line 11 via @g; inherited from a@pve",
+                        "gone@pve (user does not exist): PVEAuditor on /, user.cfg line 11 via @g",
+                        "off@pve (disabled): PVEAuditor on /, user.cfg line 11 via @g",
+                        "off@pve!tok (user disabled): PVEAuditor on /, user.cfg line 11 via @g; inherited from off@pve",
+                        "old@pve (expired): PVEVMUser on /vms, user.cfg line 12, not propagated",
+                        "old@pve!tok (user expired): PVEVMUser on /vms, user.cfg line 12, not propagated; inherited from old@pve",
                         "root@pam: Administrator on /, implicit for root@pam",
-                        "root@pam!mon: PVEAuditor on /, acl line 14");
+                        "root@pam!mon: PVEAuditor on /, user.cfg line 14");
     }
 
     @Test
@@ -160,7 +160,7 @@ final class AccessMatrixTest {
         assertThat(words(matrix(
                         "user:a@pve:1:0::::::\ngroup:g:a@pve::\nacl:1:/:@g:Administrator:\nacl:1:/:a@pve:NoAccess:\n",
                         EVERYTHING)))
-                .contains("a@pve: NoAccess on /, acl line 4")
+                .contains("a@pve: NoAccess on /, user.cfg line 4")
                 .noneMatch(row -> row.startsWith("a@pve: Administrator"));
     }
 

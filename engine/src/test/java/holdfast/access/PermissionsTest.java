@@ -133,7 +133,7 @@ final class PermissionsTest {
         assertThat(answer.reasons())
                 .containsExactly(
                         "the token has no privilege separation, so it has all permissions of ci@pve",
-                        "ci@pve: Administrator on / by acl line 4 for @ops");
+                        "ci@pve: Administrator on / (user.cfg line 4, via @ops)");
     }
 
     @Test
@@ -142,8 +142,8 @@ final class PermissionsTest {
                 of("user:svc@pve:1:0::::::", "token:svc@pve!t1:0:1::", "acl:1:/vms:svc@pve!t1:PVEVMAdmin:");
         Answer answer = Answer.of(permissions, Principal.token("svc@pve!t1"), "VM.PowerMgmt", "/vms/100", 0);
         assertThat(answer.allowed()).isFalse();
-        assertThat(answer.because()).isEqualTo("its user svc@pve lacks VM.PowerMgmt on /vms/100");
-        assertThat(answer.reasons()).contains("its user svc@pve: no role applies on /vms/100");
+        assertThat(answer.because()).isEqualTo("user svc@pve lacks VM.PowerMgmt on /vms/100");
+        assertThat(answer.reasons()).contains("user svc@pve: no role applies on /vms/100");
     }
 
     @Test
@@ -177,7 +177,7 @@ final class PermissionsTest {
                 .isTrue();
         Answer answer = Answer.of(permissions, Principal.user("a@pve"), "VM.Console", "/vms/101", 0);
         assertThat(answer.allowed()).isFalse();
-        assertThat(answer.reasons()).contains("a@pve: blocked by NoAccess on /vms by acl line 2");
+        assertThat(answer.reasons()).contains("a@pve: blocked by NoAccess on /vms (user.cfg line 2)");
     }
 
     @Test
@@ -189,6 +189,7 @@ final class PermissionsTest {
                 "acl:1:/vms:a@pve:PVEAuditor:");
         assertThat(Answer.of(permissions, Principal.user("a@pve"), "VM.Allocate", "/vms/100", 0)
                         .reasons())
-                .anyMatch(reason -> reason.contains("PVEVMAdmin on /vms for @ops by acl line 3 would give it"));
+                .anyMatch(reason ->
+                        reason.contains("PVEVMAdmin on /vms for @ops on user.cfg line 3 would grant the privilege"));
     }
 }

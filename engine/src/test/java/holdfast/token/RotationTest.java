@@ -93,7 +93,7 @@ final class RotationTest {
     void oldTokenIsKeptUntilNewTokenIsUsed() {
         Rotation.Readiness unused = readiness(calls("old", "192.0.2.9", ASKS, 500, 5000, 60, 10));
         assertThat(unused.ready()).isFalse();
-        assertThat(unused.because()).contains("ci@pve!new was not used yet");
+        assertThat(unused.because()).contains("no use of ci@pve!new yet");
     }
 
     @Test
@@ -104,7 +104,8 @@ final class RotationTest {
                 .isTrue();
         Rotation.Readiness early = readiness(calls("old", "192.0.2.9", ASKS, 500, 5000, 14, 5), moved);
         assertThat(early.ready()).isFalse();
-        assertThat(early.because()).contains("at intervals of up to 300 s", "can go from 2026-11-16T12:01:00Z on");
+        assertThat(early.because())
+                .contains("at intervals of up to 300 s", "can be revoked after 2026-11-16T12:01:00Z");
     }
 
     /** One client polls every minute and has switched; the other runs hourly and has not. */
@@ -134,8 +135,7 @@ final class RotationTest {
     void everyAddressOfOldTokenMustUseNewToken() {
         TokenCalls.Kind hourly = calls("old", "192.0.2.7", ASKS, 100, 6000, 600, 60);
         TokenCalls.Kind moved = calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5);
-        assertThat(readiness(hourly, moved).because())
-                .contains("but not from 192.0.2.7, from where ci@pve!old was used");
+        assertThat(readiness(hourly, moved).because()).contains("but not yet from 192.0.2.7, which used ci@pve!old");
         assertThat(readiness(hourly, moved, calls("new", "192.0.2.7", ASKS, 1, 5, 5, 0))
                         .ready())
                 .isTrue();
@@ -146,7 +146,7 @@ final class RotationTest {
         TokenCalls.Kind once = calls("old", "192.0.2.9", "POST /api*/json/pools", 1, 60, 60, 0);
         assertThat(readiness(once, calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5))
                         .because())
-                .contains("and only once");
+                .contains("seen only once");
         // Two clients behind one address may each make this call once a week.
         assertThat(readiness(once, calls("new", "192.0.2.9", "POST /api*/json/pools", 1, 30, 30, 0))
                         .ready())
@@ -160,7 +160,7 @@ final class RotationTest {
         Rotation.Readiness readiness = readiness(
                 calls("old", "192.0.2.9", "GET /api*/json/nodes", 30, 4 * 24 * 60 + 1, 4 * 24 * 60, 0), moved);
         assertThat(readiness.ready()).isFalse();
-        assertThat(readiness.because()).contains("only on one day", "can go from 2026-11-20T12:00:00Z on");
+        assertThat(readiness.because()).contains("seen on only one day", "can be revoked after 2026-11-20T12:00:00Z");
     }
 
     @Test
@@ -181,7 +181,7 @@ final class RotationTest {
         Rotation.Readiness readiness =
                 readiness(new TokenCalls(List.of(calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5)), true, NOON));
         assertThat(readiness.ready()).isFalse();
-        assertThat(readiness.because()).contains("whether ci@pve!old is still used is not known");
+        assertThat(readiness.because()).contains("cannot determine whether ci@pve!old is still in use");
     }
 
     @Test
@@ -238,12 +238,15 @@ final class RotationTest {
         assertThat(more.against(permissions, 1000))
                 .singleElement()
                 .asString()
-                .contains("ci@pve lacks on /: VM.Backup")
+                .contains("ci@pve lacks VM.Backup, VM.Config.CDROM, VM.Config.Cloudinit, VM.Console, VM.PowerMgmt on /")
                 .contains("LC_ALL=C.UTF-8 pveum acl modify '/' --users 'ci@pve' --roles 'PVEVMUser'");
         TokenRequest past = new TokenRequest(token, 31536000, true, TokenNote.of(""), List.of());
         assertThat(past.against(permissions, 1800000000L)).containsExactly("the expiry date 1971-01-01 is in the past");
         TokenRequest nobody = new TokenRequest(Principal.token("x@pve!t1"), 0, true, TokenNote.of(""), List.of());
-        assertThat(nobody.against(permissions, 1000)).singleElement().asString().startsWith("there is no user x@pve");
+        assertThat(nobody.against(permissions, 1000))
+                .singleElement()
+                .asString()
+                .startsWith("user x@pve does not exist");
     }
 
     @Test

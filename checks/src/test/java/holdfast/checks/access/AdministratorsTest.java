@@ -20,7 +20,7 @@ final class AdministratorsTest {
                 .failsAs(
                         Severity.HIGH,
                         "administrators on / that are not in access.administrators: @ops (alice@pve), bob@pve, carol@corp, bob@pve!ci")
-                .showing("@ops: Administrator on / by acl line 6 for @ops")
+                .showing("@ops: Administrator on / (user.cfg line 6, via @ops)")
                 .advising("pveum acl delete '/' --groups 'ops' --roles 'Administrator'")
                 .advising("pveum acl delete '/' --tokens 'bob@pve!ci' --roles 'Administrator'")
                 .advising("access: { administrators: ['@ops'] }");
@@ -47,15 +47,16 @@ final class AdministratorsTest {
     void tokenMustBeApprovedSeparatelyFromItsUser() {
         amongPeople(new Administrators(), "acl:1:/:bob@pve,bob@pve!ci:Administrator:\ntoken:bob@pve!all:0:0::\n")
                 .under("access: { administrators: [bob@pve] }")
-                .fails("the policy does not name: bob@pve!all, bob@pve!ci")
-                .showing("bob@pve!all: Administrator on / by acl line 5, as its user has (no privilege separation)")
+                .fails("not in access.administrators: bob@pve!all, bob@pve!ci")
+                .showing(
+                        "bob@pve!all: Administrator on / (user.cfg line 5), inherited from its user (no privilege separation)")
                 .advising("pveum user token modify 'bob@pve' 'all' --privsep 1");
     }
 
     @Test
     void tokenGrantCountsEvenIfUserLacksPrivilege() {
         amongPeople(new Administrators(), "acl:1:/:bob@pve!ci:Administrator:\n")
-                .fails("bob@pve!ci (without effect while bob@pve may not)");
+                .fails("bob@pve!ci (currently limited by the permissions of bob@pve)");
     }
 
     @ParameterizedTest
@@ -63,7 +64,7 @@ final class AdministratorsTest {
     void singleAdministrativePrivilegeIsEnough(String privilege) {
         amongPeople(new Administrators(), "role:Odd:VM.Audit,%s:\nacl:1:/:alice@pve:Odd:\n".formatted(privilege))
                 .fails("alice@pve")
-                .showing("alice@pve: Odd on / by acl line 6");
+                .showing("alice@pve: Odd on / (user.cfg line 6)");
     }
 
     /** Privileges for roles, realms and nodes are checked below /, which a non-propagating entry does not reach. */
@@ -103,7 +104,7 @@ final class AdministratorsTest {
     @Test
     void emptyAdministratorGroupIsReported() {
         amongPeople(new Administrators(), "group:ops:::\nacl:1:/:@ops:Administrator:\n")
-                .fails("@ops (it has no members)");
+                .fails("@ops (no members)");
     }
 
     @Test

@@ -36,7 +36,7 @@ final class ApprovedListTest {
                         Severity.MEDIUM,
                         "differences from the access list: + user eve@pve, - user dan@pve, + token bob@pve!new, ~ acl PVEVMUser on /vms for alice@pve, + acl PVEVMUser on /vms/100 for bob@pve")
                 .showing("user.cfg line 5: user eve@pve: not in the access list (enabled, never expires)")
-                .showing("user.cfg line 7: acl PVEVMUser on /vms for alice@pve: not below instead of propagated")
+                .showing("user.cfg line 7: acl PVEVMUser on /vms for alice@pve: not propagated instead of propagated")
                 .advising("pveum user modify 'eve@pve' --enable 0")
                 .advising("pveum user token remove 'bob@pve' 'new'")
                 .advising("pveum acl delete '/vms/100' --users 'bob@pve' --roles 'PVEVMUser'");

@@ -22,20 +22,21 @@ final class ConsistencyTest {
                 .passesThoughUnread("2 members have the same user.cfg, domains.cfg and datacenter.cfg");
         bench(new IdleUsers(), one, two, three)
                 .passesThoughUnread("pve3 has a different user.cfg: see access.consistency");
-        bench(new IdleUsers(), three, one.copy().silent("access.files", "it did not answer"))
+        bench(new IdleUsers(), three, one.copy().silent("access.files", "the node did not respond"))
                 .fails("eve@pve")
-                .showing("pve2 could not be queried (it did not answer)");
+                .showing("pve2 could not be queried (the node did not respond)");
     }
 
     @Test
     void oneQuorateMemberIsSufficient() {
         FakeSource one = wellKept().member(1, 2).source();
-        FakeSource silent = wellKept().member(2, 2).source().silent("access.files", "it did not answer");
+        FakeSource silent = wellKept().member(2, 2).source().silent("access.files", "the node did not respond");
         bench(new IdleUsers(), one, silent)
                 .passesThoughUnread(
-                        "pve2 could not be queried (it did not answer), but all quorate members share /etc/pve");
+                        "pve2 could not be queried (the node did not respond), but all quorate members share /etc/pve");
         bench(new Consistency(), one, silent)
-                .cannotTell("the other members have the same files, but pve2 could not be asked");
-        bench(new IdleUsers(), silent).cannotTell("no member could tell: pve1: it did not answer");
+                .cannotTell("the other members have the same files, but pve2 could not be queried");
+        bench(new IdleUsers(), silent)
+                .cannotTell("the access files could not be read on any member: pve1: the node did not respond");
     }
 }

@@ -25,7 +25,7 @@ final class DestructiveReachTest {
     void compliantClusterPasses() {
         bench(new DestructiveReach(), wellKept().source())
                 .under(SomeAccess.POLICY)
-                .passes("only the named administrators can")
+                .passes("only approved administrators can")
                 .neverPassesUnread()
                 .detectsMutations();
     }
@@ -37,7 +37,8 @@ final class DestructiveReachTest {
 
     @Test
     void unreadableGuestListIsUnknown() {
-        bench(new DestructiveReach(), wellKept().unread("guests").source()).cannotTell("which guests exist");
+        bench(new DestructiveReach(), wellKept().unread("guests").source())
+                .cannotTell("the list of guests could not be read");
     }
 
     @Test
@@ -46,7 +47,7 @@ final class DestructiveReachTest {
                 .failsAs(
                         Severity.CRITICAL,
                         "destructive permissions are too broad: alice@pve can delete all guests and their backups")
-                .showing("VM.Allocate on 3 of 3 guests by PVEVMAdmin on / by acl line 5; backups on local")
+                .showing("VM.Allocate on 3 of 3 guests through PVEVMAdmin on / (user.cfg line 5); backups on local")
                 .advising("pveum acl delete '/' --users 'alice@pve' --roles 'PVEVMAdmin'")
                 .advising("access: { administrators: ['alice@pve'] }")
                 .refusesToMend("no access list defines replacement permissions for these accounts");
@@ -91,7 +92,7 @@ final class DestructiveReachTest {
                                 .unread("backups")
                                 .source())
                 .failsAs(Severity.HIGH, "alice@pve can delete all guests")
-                .showing("where backups lie could not be read");
+                .showing("the backup storages could not be read");
     }
 
     @ParameterizedTest
@@ -140,22 +141,22 @@ final class DestructiveReachTest {
         among(bob).under("access: { administrators: [bob@pve] }").passes();
         among(bob + "acl:1:/vms:bob@pve!ci:PVEVMAdmin:\n")
                 .under("access: { administrators: [bob@pve] }")
-                .fails("too far: bob@pve!ci can delete all guests");
+                .fails("too broad: bob@pve!ci can delete all guests");
     }
 
     @Test
     void rootTokenHasOnlyItsGrantedPermissions() {
         String root = "token:root@pam!ci:0:1::\ntoken:root@pam!old:%d:1::\n".formatted(in(-1));
         among(root + "acl:1:/vms:root@pam!ci,root@pam!old:PVEVMAdmin:\n")
-                .fails("too far: root@pam!ci can delete all guests");
+                .fails("too broad: root@pam!ci can delete all guests");
         among(root).passes();
     }
 
     @Test
     void membersOfOneGroupAreReportedTogether() {
         among("group:ops:alice@pve,carol@corp::\nacl:1:/vms:@ops:PVEVMAdmin:\n")
-                .fails("too far: alice@pve, carol@corp can delete all guests")
-                .showing("PVEVMAdmin on /vms by acl line 6 for @ops");
+                .fails("too broad: alice@pve, carol@corp can delete all guests")
+                .showing("PVEVMAdmin on /vms (user.cfg line 6, via @ops)");
     }
 
     // ------------------------------------------------------------------ access list
@@ -201,7 +202,7 @@ final class DestructiveReachTest {
                 .mendedBy(steps -> assertThat(steps.changes())
                         .extracting(change -> ((Change.Run) change).purpose())
                         .containsExactly(
-                                "add the entry PVEVMAdmin on /pool/ci for bob@pve!ci",
+                                "add the ACL entry PVEVMAdmin on /pool/ci for bob@pve!ci",
                                 "remove the ACL entry PVEVMAdmin on /vms for bob@pve!ci"));
     }
 
@@ -209,7 +210,8 @@ final class DestructiveReachTest {
     void fixIsRefusedIfAccessListDoesNotNarrowPermissions() {
         among(CI)
                 .under(list("[/pool/ci]", "[ { path: /vms, subject: 'bob@pve!ci', role: PVEVMAdmin } ]"))
-                .refusesToMend("bob@pve!ci can delete guests outside its scope (/pool/ci) all the same");
+                .refusesToMend(
+                        "even with only the permissions from the access list, bob@pve!ci can delete guests outside its scope (/pool/ci)");
         among(CI).under(list("[/pool/ci]", "[]")).refusesToMend("the access list grants no permissions to bob@pve!ci");
     }
 
@@ -235,7 +237,7 @@ final class DestructiveReachTest {
     void pruningNeedsNoPrivilegeOnGuests(String path) {
         among("acl:1:%s:alice@pve:PVEDatastoreAdmin:\n".formatted(path))
                 .failsAs(Severity.HIGH, "alice@pve can prune the backups on local")
-                .showing("Datastore.Allocate on local by PVEDatastoreAdmin on " + path)
+                .showing("Datastore.Allocate on local through PVEDatastoreAdmin on " + path)
                 .advising("pveum acl delete '%s' --users 'alice@pve'".formatted(path));
     }
 

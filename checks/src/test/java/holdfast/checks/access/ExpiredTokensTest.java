@@ -20,8 +20,9 @@ final class ExpiredTokensTest {
     @Test
     void tokenCreatedWithPastExpiryIsReported() {
         ofCi(new ExpiredTokens(), "token:ci@pve!run:31536000:1::\n")
-                .failsAs(Severity.LOW, "expired API tokens: ci@pve!run (it was never of use)")
-                .showing("token ci@pve!run expired on 1971-01-01: somebody took --expire for a length of time")
+                .failsAs(Severity.LOW, "expired API tokens: ci@pve!run (never valid)")
+                .showing(
+                        "token ci@pve!run expired on 1971-01-01: --expire was probably given a duration instead of seconds since 1970")
                 .advising("pveum user token remove 'ci@pve' 'run'");
     }
 }

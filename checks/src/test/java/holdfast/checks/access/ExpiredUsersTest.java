@@ -17,7 +17,7 @@ final class ExpiredUsersTest {
                 .failsAs(
                         Severity.LOW,
                         "disabled or expired users that still have permissions: eve@pve (disabled), fay@pve (expired on 2020-01-01)")
-                .showing("user eve@pve keeps PVEVMUser on /vms (line 5), group ops (line 4), token ci (line 3)")
+                .showing("user eve@pve still has PVEVMUser on /vms (line 5), group ops (line 4), token ci (line 3)")
                 .advising("pveum user token remove 'eve@pve' 'ci'")
                 .advising("pveum user modify 'fay@pve' --groups ''");
         bench(new ExpiredUsers(), with("user:eve@pve:0:0::::::\n").source()).passes();

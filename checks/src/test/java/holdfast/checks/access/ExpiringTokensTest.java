@@ -11,7 +11,7 @@ final class ExpiringTokensTest {
     @Test
     void tokenIsReportedBeforeItExpires() {
         ofCi(new ExpiringTokens(), "token:ci@pve!run:%d:1::\n".formatted(in(13)))
-                .failsAs(Severity.LOW, "API tokens that expire soon: ci@pve!run on 2026-12-05")
+                .failsAs(Severity.LOW, "API tokens that expire soon: ci@pve!run (2026-12-05)")
                 .advising("pveum user token remove 'ci@pve' 'run'");
         ofCi(new ExpiringTokens(), "token:ci@pve!run:%d:1::\n".formatted(in(14)))
                 .passes("within 14 days");

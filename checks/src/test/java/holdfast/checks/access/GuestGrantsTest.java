@@ -31,7 +31,7 @@ final class GuestGrantsTest {
                 .advising(
                         "pveum pool add web/POOL && pveum pool modify web/POOL --vms 100,101,102 --allow-move 1 && pveum acl modify /pool/web/POOL ");
         amongPeople(new GuestGrants(), "pool:web::100::\npool:mail::101::\n" + entries)
-                .advising("a guest is in one pool at most, and some of these are in mail, web")
+                .advising("some of these guests are in mail, web, and a guest can be in only one pool")
                 .notAdvising("pveum");
     }
 
@@ -45,7 +45,7 @@ final class GuestGrantsTest {
             "pool:web::100,101,102::\nacl:1:/pool/web:@wardens:PVEVMAdmin:\n", "acl:1:/vms:@wardens:PVEVMAdmin:\n"
         }) {
             amongPeople(new GuestGrants(), group + above + entries)
-                    .advising("would change what somebody may do with these guests")
+                    .advising("change the effective permissions on these guests")
                     .notAdvising("pveum");
         }
     }

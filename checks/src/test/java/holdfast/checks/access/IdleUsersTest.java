@@ -32,7 +32,7 @@ final class IdleUsersTest {
     @Test
     void dataFromMemberWithoutQuorumMayBeStale() {
         bench(new IdleUsers(), wellKept().member(1, 2, false).source())
-                .cannotTell("it may be out of date: pve1 has no quorum");
+                .cannotTell("the data may be stale: pve1 has no quorum");
         bench(new IdleUsers(), alice("").member(1, 2, false).source()).fails("alice@pve");
         bench(new RealmEncryption(), wellKept().member(1, 2, false).source()).cannotTell("pve1 has no quorum");
     }

@@ -10,8 +10,8 @@ final class IneffectiveNoAccessTest {
     @Test
     void deeperGrantOverridesNoAccess() {
         amongPeople(new IneffectiveNoAccess(), "acl:1:/vms:alice@pve:NoAccess:\nacl:1:/vms/100:alice@pve:PVEVMUser:\n")
-                .failsAs(Severity.MEDIUM, "defeats: NoAccess on /vms for alice@pve (alice@pve on /vms/100)")
-                .showing("alice@pve still has access to /vms/100: PVEVMUser on /vms/100 by acl line 6")
+                .failsAs(Severity.MEDIUM, "ACL entry: NoAccess on /vms for alice@pve (alice@pve on /vms/100)")
+                .showing("alice@pve still has access to /vms/100: PVEVMUser on /vms/100 (user.cfg line 6)")
                 .showing("user.cfg line 5: NoAccess on /vms for alice@pve");
     }
 
@@ -21,7 +21,7 @@ final class IneffectiveNoAccessTest {
                         new IneffectiveNoAccess(),
                         "group:ops:alice@pve,bob@pve::\nacl:1:/vms:@ops:NoAccess:\nacl:1:/vms:alice@pve:PVEVMUser:\n")
                 .fails("NoAccess on /vms for @ops (alice@pve on /vms)")
-                .showing("PVEVMUser on /vms by acl line 7");
+                .showing("PVEVMUser on /vms (user.cfg line 7)");
     }
 
     @Test
@@ -30,7 +30,7 @@ final class IneffectiveNoAccessTest {
         amongPeople(new IneffectiveNoAccess(), below)
                 .advising("pveum acl delete '/vms' --users 'alice@pve' --roles 'NoAccess'");
         amongPeople(new IneffectiveNoAccess(), "acl:1:/:alice@pve:PVEAuditor:\n" + below)
-                .advising("leave the NoAccess")
+                .advising("keep the NoAccess entry")
                 .notAdvising("pveum acl delete");
     }
 

@@ -25,7 +25,7 @@ final class IneffectiveTokensTest {
                         Severity.LOW,
                         "token ACL entries that have no effect because the user lacks the privileges: alice@pve!run on /vms/100")
                 .showing(
-                        "PVEVMUser on /vms/100 for alice@pve!run (not below), without effect: its user alice@pve has none")
+                        "PVEVMUser on /vms/100 for alice@pve!run (not propagated) has no effect: user alice@pve has none")
                 .advising("pveum acl modify '/vms/100' --users 'alice@pve' --roles 'PVEVMUser' --propagate 0")
                 .advising("pveum acl delete '/vms/100' --tokens 'alice@pve!run' --roles 'PVEVMUser'");
     }
@@ -33,7 +33,7 @@ final class IneffectiveTokensTest {
     @Test
     void onlyIneffectiveEntryIsReported() {
         with("acl:1:/vms/100:alice@pve,alice@pve!run:PVEVMUser:\nacl:1:/storage/local:alice@pve!run:PVEDatastoreAdmin:\n")
-                .fails("users lack: alice@pve!run on /storage/local");
+                .fails("the user lacks the privileges: alice@pve!run on /storage/local");
     }
 
     @Test
@@ -71,6 +71,6 @@ final class IneffectiveTokensTest {
                 .advising("pveum acl modify '/storage/local' --users 'alice@pve' --roles 'PVEAuditor'")
                 .advising("--users 'alice@pve' --roles 'Restart'");
         with("acl:1:/vms:alice@pve:NoAccess:\nacl:1:/vms:alice@pve!run:PVEVMUser:\n")
-                .advising("first look why alice@pve has NoAccess there");
+                .advising("first find out why alice@pve has NoAccess on that path");
     }
 }

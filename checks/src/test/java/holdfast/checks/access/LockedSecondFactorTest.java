@@ -32,9 +32,11 @@ final class LockedSecondFactorTest {
                                         "lock\talice@pve\t1\t0\nlock\tbob@pve\t0\t%d\nlock\teve@pve\t0\t%d\nlock\tgone@pve\t1\t0\n"
                                                 .formatted(in(1), in(-1)))
                                 .source())
-                .failsAs(Severity.MEDIUM, "second factors are locked of: alice@pve, bob@pve")
+                .failsAs(
+                        Severity.MEDIUM,
+                        "users locked out after a correct password and too many wrong TFA codes: alice@pve, bob@pve")
                 .showing("user alice@pve: TOTP is locked until a recovery key is used")
-                .showing("user bob@pve: every second factor is refused until 2026-11-23T00:00:00Z")
+                .showing("user bob@pve: all second factors are locked until 2026-11-23T00:00:00Z")
                 .advising("pveum user tfa unlock 'bob@pve'");
     }
 }

@@ -19,25 +19,25 @@ final class OrphanedAclsTest {
                 .failsAs(
                         Severity.LOW,
                         "permissions that refer to nonexistent objects: PVEVMUser on /vms for gone@pve, PVEVMUser on /vms for @none, ghost@pve in @ops, ACL entry on /vms: token 'bob@pve!none' does not exist")
-                .showing("user.cfg line 6: PVEVMUser on /vms for gone@pve: there is no user gone@pve")
+                .showing("user.cfg line 6: PVEVMUser on /vms for gone@pve: user gone@pve does not exist")
                 .advising("pveum user add 'gone@pve' --enable 0 && pveum user delete 'gone@pve'")
                 .advising("pveum group add 'none' && pveum group delete 'none'");
     }
 
     @ParameterizedTest
     @CsvSource({
-        "/vms/999, there is no guest 999",
-        "/pool/none, there is no pool none",
-        "/pool/prod/none, there is no pool prod/none",
-        "/storage/none, there is no storage none",
-        "/access/groups/none, there is no group none",
-        "/access/realm/none, there is no realm none",
+        "/vms/999, guest 999 does not exist",
+        "/pool/none, pool none does not exist",
+        "/pool/prod/none, pool prod/none does not exist",
+        "/storage/none, storage none does not exist",
+        "/access/groups/none, group none does not exist",
+        "/access/realm/none, realm none does not exist",
         "/access/realms/pve, the path is not valid in Proxmox VE",
         "/pools/prod, the path is not valid in Proxmox VE",
-        "/nodes/pve7, there is no node pve7",
-        "/sdn/zones/green, there is no SDN zone green",
-        "/sdn/zones/green/vnet1, there is no SDN zone green",
-        "/mapping/pci/gpu, there is no mapping pci gpu"
+        "/nodes/pve7, node pve7 does not exist",
+        "/sdn/zones/green, SDN zone green does not exist",
+        "/sdn/zones/green/vnet1, SDN zone green does not exist",
+        "/mapping/pci/gpu, mapping pci gpu does not exist"
     })
     void entriesOnNonexistentObjectsAreReported(String path, String why) {
         amongPeople(new OrphanedAcls(), "pool:prod::::\nacl:1:%s:alice@pve:PVEVMUser:\n".formatted(path))
@@ -78,7 +78,7 @@ final class OrphanedAclsTest {
                         with(entry.replace("vms/999", "storage/x1"))
                                 .unread("storages")
                                 .source())
-                .cannotTell("which storages exist could not be read");
+                .cannotTell("the list of storages could not be read");
         bench(new OrphanedAcls(), with("").unread("guests").source()).passesThoughUnread("0 ACL entries");
     }
 }

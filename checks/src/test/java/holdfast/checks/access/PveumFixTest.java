@@ -122,9 +122,9 @@ final class PveumFixTest {
         bench(new ExpiredTokens(), with(EXPIRED).source())
                 .under("access: { lists: [ { tokens: [ { id: 'ci@pve!run', in_use: true } ] } ] }")
                 .refusesToMend("the access list marks ci@pve!run as in_use");
-        bench(new ExpiredTokens(), with(EXPIRED).source().fails("proxmox.certificates", 1, "it broke"))
+        bench(new ExpiredTokens(), with(EXPIRED).source().fails("proxmox.certificates", 1, "read error"))
                 .under("access: { lists: [ { cluster: other } ] }")
-                .refusesToMend("cannot determine which access list applies to this cluster: it broke");
+                .refusesToMend("cannot determine which access list applies to this cluster: read error");
     }
 
     @Test
@@ -164,7 +164,7 @@ final class PveumFixTest {
     void fixNeverExpiresTokenImmediately() {
         bench(new TokenExpiry(), with("token:root@pam!run:0:1::\n").source())
                 .under("access: { token_max_days: 0 }")
-                .refusesToMend("every token would end at once");
+                .refusesToMend("every token would expire immediately");
     }
 
     // ------------------------------------------------------------------ privilege separation
@@ -236,18 +236,18 @@ final class PveumFixTest {
                         new TokenPrivilegeSeparation(),
                         with(OPEN + "acl:1:/pool/prod/web:ci@pve!run:PVEAuditor:\n")
                                 .source())
-                .refusesToMend("ci@pve!run would lose rights on /pool/prod/web");
+                .refusesToMend("ci@pve!run would lose privileges on /pool/prod/web");
         bench(
                         new TokenPrivilegeSeparation(),
                         with(OPEN + "acl:1:/pools/x:@builders:PVEAuditor:\n").source())
-                .refusesToMend("which Proxmox VE asks for nowhere");
+                .refusesToMend("which pveum cannot copy because the path is not valid");
     }
 
     @Test
     void administratorTokenIsSeparatedOnlyWithAccessList() {
         String cfg = "token:root@pam!run:0:0::\n";
         bench(new TokenPrivilegeSeparation(), with(cfg).source())
-                .refusesToMend("a copy of that would be an administrator's entry for a token");
+                .refusesToMend("copying the user's entries would make the token an administrator");
         assertThat(calls(
                         runs(
                                 bench(new TokenPrivilegeSeparation(), with(cfg).source())
@@ -261,10 +261,10 @@ final class PveumFixTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    { tokens: [ { id: 'ci@pve!run' } ] } | gives nothing to ci@pve!run
-                    { tokens: [ { id: 'ci@pve!run', privilege_separation: false } ] } | has no privilege separation
-                    { acl: [ { path: /vms, subject: 'ci@pve!run', role: NoAccess } ] } | gives nothing to ci@pve!run
-                    { acl: [ { path: /vms, subject: 'ci@pve!run', role: Deploy } ] } | there is no such role
+                    { tokens: [ { id: 'ci@pve!run' } ] } | grants no permissions to ci@pve!run
+                    { tokens: [ { id: 'ci@pve!run', privilege_separation: false } ] } | disables privilege separation for ci@pve!run
+                    { acl: [ { path: /vms, subject: 'ci@pve!run', role: NoAccess } ] } | grants no permissions to ci@pve!run
+                    { acl: [ { path: /vms, subject: 'ci@pve!run', role: Deploy } ] } | the role does not exist
                     """)
     void incompleteAccessListRefusesPrivilegeSeparation(String list, String why) {
         bench(new TokenPrivilegeSeparation(), with(OPEN).source())
@@ -323,11 +323,12 @@ final class PveumFixTest {
 
     @Test
     void fixIsRefusedWithoutReplacementPermissions() {
-        bench(new Administrators(), with(RULED).source()).refusesToMend("stands in no access list");
+        bench(new Administrators(), with(RULED).source())
+                .refusesToMend("no access list defines replacement permissions");
         bench(new Administrators(), with(RULED).source())
                 .under("access: { lists: [ { users: [ { id: mallory@pve } ] } ] }")
                 .refusesToMend(
-                        "the access list grants no permissions to mallory@pve; the access list does not know ci@pve!run");
+                        "the access list grants no permissions to mallory@pve; ci@pve!run is not in the access list");
         bench(new Administrators(), with(RULED).source())
                 .under(NARROW.replace(
                         "/vms, subject: mallory@pve, role: PVEVMAdmin", "/, subject: mallory@pve, role: Administrator"))
@@ -347,7 +348,7 @@ final class PveumFixTest {
                         .replace(
                                 "acl: [",
                                 "groups: [ { name: ops } ], acl: [ { path: /vms, subject: '@ops', role: PVEVMUser },"))
-                .refusesToMend("anna@pve, whom the policy names, would be no administrator any more");
+                .refusesToMend("approved administrator anna@pve would lose administrator privileges");
     }
 
     @Test
@@ -401,12 +402,12 @@ final class PveumFixTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    user:new@pve:1:0:::::: | user new@pve is for a person: not in the list
-                    group:ops:ci@pve:: | group ops is for a person: not in the list
-                    token:ci@pve!xy:0:1:: | token ci@pve!xy is for a person: not in the list
-                    role:Other:VM.Audit: | role Other is for a person: not in the list
-                    user:ci@pve:0:0:::::: | user ci@pve is for a person: disabled, never expires instead of
-                    acl:1:/vms:gone@pve:PVEVMUser: | pveum takes away no entry of what does not exist
+                    user:new@pve:1:0:::::: | user new@pve requires a manual change: not in the access list
+                    group:ops:ci@pve:: | group ops requires a manual change: not in the access list
+                    token:ci@pve!xy:0:1:: | token ci@pve!xy requires a manual change: not in the access list
+                    role:Other:VM.Audit: | role Other requires a manual change: not in the access list
+                    user:ci@pve:0:0:::::: | user ci@pve requires a manual change: disabled, never expires instead of
+                    acl:1:/vms:gone@pve:PVEVMUser: | pveum cannot remove entries of a nonexistent user or group
                     """)
     void differencesRequiringManualDecisionAreRefused(String line, String why) {
         bench(new ApprovedList(), with(CHANGED + line + "\n").source())
@@ -448,7 +449,7 @@ final class PveumFixTest {
                                 .source())
                 .under(
                         "access: { administrators: [ci@pve], lists: [ { users: [ { id: ci@pve } ], acl: [ { path: /vms, subject: ci@pve, role: PVEVMUser } ] } ] }")
-                .refusesToMend("ci@pve, whom access.administrators names, would be no administrator any more");
+                .refusesToMend("ci@pve is in access.administrators but would lose administrator privileges");
     }
 
     @Test
@@ -456,7 +457,7 @@ final class PveumFixTest {
         bench(new ApprovedList(), with("user:ci@pve:1:0::::::\n").source())
                 .under(
                         "access: { lists: [ { users: [ { id: ci@pve } ], roles: [ { name: pveOurs, privileges: [VM.Audit] } ] } ] }")
-                .refusesToMend("role pveOurs is named like those that come with Proxmox VE");
+                .refusesToMend("pveum cannot change role pveOurs: the name is reserved for built-in roles");
         bench(new ApprovedList(), with("user:ci@pve:1:0::::::\n").source())
                 .under(
                         "access: { lists: [ { users: [ { id: ci@pve } ], roles: [ { name: Old, privileges: [VM.Config] } ] } ] }")
@@ -539,7 +540,7 @@ final class PveumFixTest {
                         new UnknownPrivileges(),
                         with(cfg).member(1, 2).source(),
                         with(cfg).version("8.2.2").member(2, 2).source())
-                .refusesToMend("the members have different releases");
+                .refusesToMend("the members run different versions");
     }
 
     // ------------------------------------------------------------------ refusals and notes
@@ -548,8 +549,8 @@ final class PveumFixTest {
     @Test
     void refusedFixIsNotOfferedAsAdvice() {
         bench(new TokenPrivilegeSeparation(), with("token:root@pam!run:0:0::\n").source())
-                .refusesToMend("would be an administrator's entry for a token")
-                .advising("say in the access list what it needs")
+                .refusesToMend("would make the token an administrator")
+                .advising("define the token's permissions in the access list")
                 .notAdvising("Administrator")
                 .notAdvising("--privsep");
         bench(
@@ -621,11 +622,11 @@ final class PveumFixTest {
                         new TokenExpiry(),
                         with("user:%1$s:1:0::::::\ntoken:%1$s!run:0:1::\n".formatted(user))
                                 .source())
-                .refusesToMend("a name or comment with characters that holdfast puts into no command");
+                .refusesToMend("the name or comment contains characters that are unsafe in a command");
         bench(
                         new OrphanedAcls(),
                         with("acl:1:/vms:%s:PVEVMUser:\n".formatted(user)).source())
-                .refusesToMend("a name or comment with characters that holdfast puts into no command");
+                .refusesToMend("the name or comment contains characters that are unsafe in a command");
     }
 
     @Test
@@ -642,7 +643,7 @@ final class PveumFixTest {
                 .mendedBy(
                         steps -> assertThat(steps.notes())
                                 .contains(
-                                        "Proxmox VE will rewrite user.cfg and drop 1 part that it cannot parse: see access.dropped-lines and access.unknown-privileges"));
+                                        "Proxmox VE will rewrite user.cfg and drop 1 item that it cannot parse: see access.dropped-lines and access.unknown-privileges"));
     }
 
     @Test
@@ -652,7 +653,7 @@ final class PveumFixTest {
                         new TokenExpiry(),
                         with(cfg).member(1, 2).source(),
                         with(cfg + "user:new@pve:1:0::::::\n").member(2, 2).source())
-                .refusesToMend("the members of the cluster do not show the same files");
+                .refusesToMend("the access files differ between cluster members");
     }
 
     @Test
@@ -661,7 +662,7 @@ final class PveumFixTest {
                         new RealmEncryption(),
                         with("").realms("ldap: corp\n\tserver1 ldap.example.org\n")
                                 .source())
-                .refusesToMend("would lock out everybody in the realm at once");
+                .refusesToMend("all users of the realm would be locked out");
     }
 
     // ------------------------------------------------------------------ token policy

@@ -12,11 +12,11 @@ final class RealmEncryptionTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', corp (clear text)",
-        "mode ldaps, corp (not verified)",
-        "secure 1, corp (not verified)",
-        "mode ldap+starttls, corp (not verified)",
-        "verify 1, corp (clear text)"
+        "'', corp (unencrypted)",
+        "mode ldaps, corp (certificate not verified)",
+        "secure 1, corp (certificate not verified)",
+        "mode ldap+starttls, corp (certificate not verified)",
+        "verify 1, corp (unencrypted)"
     })
     void directoryWithoutVerifiedTlsFails(String option, String culprit) {
         bench(

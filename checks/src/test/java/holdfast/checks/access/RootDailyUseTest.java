@@ -25,14 +25,14 @@ final class RootDailyUseTest {
                                                 use("root@pam", "192.0.2.9", 20) + use("root@pam!t1", "::1", 21)
                                                         + "end\n"))
                                 .source())
-                .passes("root@pam was used on 1 of 11 days");
+                .passes("root@pam in use on 1 of 11 days");
     }
 
     @Test
     void unreachableMemberDoesNotHideDailyRootUse() {
         FakeSource busy = wellKept().member(1, 2).log(log("root@pam")).source();
         FakeSource silent = wellKept().member(2, 2).source().silent("access.log", "the command timed out after 20 s");
-        bench(new RootDailyUse(), busy, silent).fails("root@pam was used on 11 of 11 days");
+        bench(new RootDailyUse(), busy, silent).fails("root@pam in use on 11 of 11 days");
         bench(new RootDailyUse(), wellKept().member(1, 2).source(), silent)
                 .cannotTell("the access log of pve2 (the command timed out after 20 s) could not be read");
     }

@@ -23,6 +23,6 @@ final class RootTokensTest {
     void rootTokenWithPrivilegeSeparationIsMedium() {
         bench(new RootTokens(), with("token:root@pam!mon:0:1::\n").source())
                 .failsAs(Severity.MEDIUM, "root@pam!mon")
-                .refusesToMend("what uses a token of root@pam stops as soon as it is removed");
+                .refusesToMend("removing a root@pam token immediately breaks its clients");
     }
 }

@@ -14,14 +14,14 @@ final class SecondFactorTest {
     void freshNodeFailsBecauseRootHasNoSecondFactor() {
         bench(new SecondFactor(), SomeAccess.fresh().source())
                 .failsAs(Severity.HIGH, "users without two-factor authentication: root@pam")
-                .showing("user root@pam, an administrator: no second factor")
+                .showing("user root@pam (administrator): no second factor")
                 .advising("access: { without_second_factor: [root@pam] }");
         bench(new SecondFactor(), SomeAccess.fresh().source())
                 .under("access: { without_second_factor: [root@pam] }")
                 .passes();
         bench(new SecondFactor(), SomeAccess.fresh().source())
                 .under("access: { second_factor: nobody }")
-                .skips("the policy asks nobody");
+                .skips("the policy does not require two-factor authentication");
     }
 
     @Test
@@ -107,7 +107,7 @@ final class SecondFactorTest {
                                 .realms("openid: sso\n\tissuer-url https://sso.example.org\n")
                                 .source())
                 .under("access: { without_second_factor: [root@pam] }")
-                .passes("dan@sso logs in by OpenID, where the provider has to ask for it");
+                .passes("dan@sso logs in through OpenID, where the provider must enforce TFA");
     }
 
     @Test

@@ -14,7 +14,7 @@ final class SelfElevationTest {
         amongPeople(new SelfElevation(), "acl:1:/access:alice@pve:PVEUserAdmin:\n")
                 .failsAs(Severity.HIGH, "accounts that can escalate their privileges: alice@pve")
                 .showing(
-                        "alice@pve: User.Modify on /access/groups (PVEUserAdmin on /access by acl line 5): it may make a token of any user, root@pam too")
+                        "alice@pve: User.Modify on /access/groups through PVEUserAdmin on /access (user.cfg line 5): can create a token without privilege separation for any user, including root@pam")
                 .advising("pveum acl delete '/access' --users 'alice@pve' --roles 'PVEUserAdmin'");
     }
 
@@ -22,7 +22,7 @@ final class SelfElevationTest {
     void recordedGroupWithPveAdminCanEscalate() {
         bench(new SelfElevation(), genuine("pve9").source())
                 .fails("accounts that can escalate their privileges: alice@pve")
-                .showing("PVEAdmin on / by acl line 15 for @ops");
+                .showing("PVEAdmin on / (user.cfg line 15, via @ops)");
     }
 
     @Test
@@ -49,7 +49,7 @@ final class SelfElevationTest {
                         new SelfElevation(),
                         "group:staff:bob@pve::\nacl:1:/access/groups/staff:alice@pve:PVEUserAdmin:\nacl:1:/:bob@pve:Administrator:\n")
                 .fails("alice@pve")
-                .showing("it may make a token of bob@pve, an administrator in that group");
+                .showing("can create a token without privilege separation for bob@pve, an administrator in that group");
     }
 
     @Test
@@ -59,7 +59,7 @@ final class SelfElevationTest {
         amongPeople(new SelfElevation(), staff)
                 .fails("accounts that can escalate their privileges: alice@pve")
                 .showing(
-                        "can create a token without privilege separation for dan@pve, a member of that group who has Datastore.AllocateSpace on /storage/local");
+                        "can create a token without privilege separation for dan@pve, a group member who has Datastore.AllocateSpace on /storage/local");
         amongPeople(new SelfElevation(), staff + "acl:1:/storage:alice@pve:PVEDatastoreAdmin:\n")
                 .passes();
         amongPeople(new SelfElevation(), staff.replace("dan@pve::", "alice@pve::"))
@@ -92,11 +92,11 @@ final class SelfElevationTest {
         amongPeople(new SelfElevation(), empty).passes();
         amongPeople(new SelfElevation(), empty + "acl:1:/access/realm/pve:alice@pve:PVEUserAdmin:\n")
                 .fails("alice@pve")
-                .showing("can create a user in that group of administrators");
+                .showing("can create a user in that administrator group");
         amongPeople(
                         new SelfElevation(),
                         empty + "group:staff:bob@pve::\nacl:1:/access/groups/staff:alice@pve:PVEUserAdmin:\n")
-                .showing("can add bob@pve to that group of administrators");
+                .showing("can add bob@pve to that administrator group");
     }
 
     @Test
@@ -104,7 +104,7 @@ final class SelfElevationTest {
         amongPeople(new SelfElevation(), "role:Grant:Permissions.Modify,VM.Audit:\nacl:1:/vms:alice@pve:Grant:\n")
                 .fails("alice@pve")
                 .showing(
-                        "Permissions.Modify on /vms (Grant on /vms by acl line 6): can grant itself any role on that path");
+                        "Permissions.Modify on /vms through Grant on /vms (user.cfg line 6): can grant itself any role on that path");
     }
 
     @Test
@@ -114,7 +114,7 @@ final class SelfElevationTest {
                         "role:Grant:Permissions.Modify:\npool:p1::100::\nacl:1:/pool/p1:alice@pve:Grant:\nacl:1:/vms/100:alice@pve:PVEVMUser:\n")
                 .fails("alice@pve")
                 .showing(
-                        "alice@pve: Permissions.Modify on /pool/p1 (Grant on /pool/p1 by acl line 7): can grant itself any role on that path")
+                        "alice@pve: Permissions.Modify on /pool/p1 through Grant on /pool/p1 (user.cfg line 7): can grant itself any role on that path")
                 .notShowing("/vms/100");
     }
 
@@ -128,7 +128,7 @@ final class SelfElevationTest {
     void administratorOfAccessPathCanEscalate() {
         amongPeople(new SelfElevation(), "acl:0:/access:alice@pve:Administrator:\n")
                 .fails("alice@pve")
-                .showing("it may give itself User.Modify there")
+                .showing("can grant itself User.Modify on that path")
                 .showing("Sys.Modify on /access");
     }
 

@@ -136,7 +136,7 @@ final class SomeAccess {
     private static String resource(String path) {
         try (InputStream in = SomeAccess.class.getResourceAsStream(path)) {
             if (in == null) {
-                throw new IllegalArgumentException("there is no " + path);
+                throw new IllegalArgumentException("missing resource " + path);
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

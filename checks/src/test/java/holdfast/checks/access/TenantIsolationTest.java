@@ -39,7 +39,7 @@ final class TenantIsolationTest {
 
     @Test
     void policyWithoutTenantsIsSkipped() {
-        bench(new TenantIsolation(), red("").source()).skips("the policy names no tenants");
+        bench(new TenantIsolation(), red("").source()).skips("the policy defines no tenants");
     }
 
     @ParameterizedTest
@@ -86,7 +86,7 @@ final class TenantIsolationTest {
     void unreadableGuestListIsUnknownButHidesNoFailure() {
         bench(new TenantIsolation(), red("").unread("guests").source())
                 .under(TENANTS)
-                .cannotTell("which guests exist could not be read");
+                .cannotTell("the list of guests could not be read");
         bench(
                         new TenantIsolation(),
                         red("acl:1:/vms:ann@pve:PVEVMUser:\n").unread("guests").source())

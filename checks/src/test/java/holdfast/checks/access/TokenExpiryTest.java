@@ -24,7 +24,7 @@ final class TokenExpiryTest {
         ofCi(new TokenExpiry(), "token:ci@pve!run:%d:1::\n".formatted(in(366))).fails("ci@pve!run (2027-11-23)");
         ofCi(new TokenExpiry(), "token:ci@pve!run:%d:1::\n".formatted(in(91)))
                 .under("access: { token_max_days: 90 }")
-                .fails("later than in 90 days");
+                .fails("more than 90 days away");
     }
 
     @Test
@@ -40,7 +40,7 @@ final class TokenExpiryTest {
                 .fails("ci@pve!t10, ci@pve!t11, ci@pve!t12")
                 .fails("ci@pve!t19 and 20 more")
                 .showing("ci@pve!t39")
-                .advising("and 18 more of the kind");
+                .advising("and 18 more similar steps");
     }
 
     @Test

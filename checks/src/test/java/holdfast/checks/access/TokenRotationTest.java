@@ -31,7 +31,7 @@ final class TokenRotationTest {
                 .failsAs(Severity.LOW, "API tokens with secrets of unknown age: ci@pve!run")
                 .advising("--comment 'for the build created=YYYY-MM-DD'");
         ofCi(new TokenRotation(), "token:ci@pve!run:0:1:rotated=2030-01-01:\n")
-                .failsAs(Severity.LOW, "nobody knows")
+                .failsAs(Severity.LOW, "secrets of unknown age")
                 .showing("the date 2030-01-01 is in the future");
     }
 

@@ -97,8 +97,7 @@ final class TokenSourcesTest {
 
     @Test
     void shortHistoryIsSkipped() {
-        bench(new TokenSources(), used("203.0.113.9 20").source())
-                .skips("stored scans have not watched for 30 days yet");
+        bench(new TokenSources(), used("203.0.113.9 20").source()).skips("stored scans do not cover 30 days yet");
         bench(new TokenSources(), used().source()).passes();
     }
 
@@ -112,7 +111,7 @@ final class TokenSourcesTest {
                 .failsAs(Severity.LOW, TOKEN)
                 .showing("used from 16 addresses on 2026-11-20");
         uses[3] = "192.0.2.1 20";
-        bench(new TokenSources(), used(uses).source()).skips("not watched");
+        bench(new TokenSources(), used(uses).source()).skips("do not cover");
     }
 
     @Test
@@ -126,8 +125,8 @@ final class TokenSourcesTest {
     @Test
     void unreadableMemberLogDoesNotHideUnexpectedAddress() {
         FakeSource one = used("203.0.113.9 20").member(1, 2).source();
-        FakeSource two = wellKept().member(2, 2).source().silent("access.log", "it hung");
+        FakeSource two = wellKept().member(2, 2).source().silent("access.log", "the command timed out");
         bench(new TokenSources(), one, two).under(from("192.0.2.0/24")).fails(TOKEN);
-        bench(new TokenSources(), one, two).under(from("203.0.113.0/24")).cannotTell("it hung");
+        bench(new TokenSources(), one, two).under(from("203.0.113.0/24")).cannotTell("the command timed out");
     }
 }

@@ -29,7 +29,7 @@ final class UnusedRolesTest {
         }
         for (Check<?> check : List.of(new SelfElevation(), new IneffectiveNoAccess(), new IdleUsers())) {
             bench(check, with(users.toString()).source())
-                    .cannotTell("5001 users and tokens and 5014 paths are more than is looked through");
+                    .cannotTell("user.cfg is too large to evaluate: 5001 users and tokens, 5014 paths");
         }
         bench(new UnusedRoles(), with(users.toString()).source()).passesThoughUnread("");
     }

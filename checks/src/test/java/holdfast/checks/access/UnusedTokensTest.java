@@ -15,7 +15,7 @@ final class UnusedTokensTest {
         bench(new UnusedTokens(), wellKept().log(log("alice@pve")).source())
                 .under(POLICY)
                 .failsAs(Severity.LOW, "accounts with no recorded use in the last 5 days: alice@pve!backup")
-                .showing("token alice@pve!backup: no use since 2026-11-12")
+                .showing("token alice@pve!backup: not used since records began on 2026-11-12")
                 .advising("holdfast token revoke 'alice@pve!backup' --watch 10m")
                 .offersNoFix();
     }

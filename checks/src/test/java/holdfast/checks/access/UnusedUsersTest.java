@@ -64,7 +64,7 @@ final class UnusedUsersTest {
 
     @Test
     void shortLogConfirmsUseButNotDisuse() {
-        bench(new UnusedUsers(), wellKept().source()).passes("used within 90 days");
+        bench(new UnusedUsers(), wellKept().source()).passes("used or created within the last 90 days");
         bench(new UnusedUsers(), wellKept().log(log("alice@pve", "carol@pve")).source())
                 .skips("collecting data, day 10 of 90: no use of bob@pve");
     }
@@ -77,7 +77,7 @@ final class UnusedUsersTest {
         bench(new UnusedUsers(), one, two.copy().fails("access.log", 44, "/var/log/pveproxy/access.log does not exist"))
                 .under(POLICY)
                 .cannotTell("the access log of pve2 (/var/log/pveproxy/access.log does not exist) could not be read");
-        bench(new UnusedUsers(), one).under(POLICY).skips("pve2 (it was not asked, or did not answer)");
+        bench(new UnusedUsers(), one).under(POLICY).skips("pve2 (not selected or unreachable)");
         bench(
                         new UnusedUsers(),
                         wellKept()
@@ -108,7 +108,7 @@ final class UnusedUsersTest {
                         new UnusedUsers(),
                         remembering(100, Map.of("bob@pve", 50), Map.of("bob@pve", 100))
                                 .source())
-                .passes("used within 90 days");
+                .passes("used or created within the last 90 days");
         bench(
                         new UnusedUsers(),
                         remembering(100, Map.of("bob@pve", 95), Map.of("bob@pve", 100))
@@ -119,7 +119,7 @@ final class UnusedUsersTest {
                         new UnusedUsers(),
                         remembering(100, Map.of(), Map.of("bob@pve", 100)).source())
                 .fails("bob@pve")
-                .showing("no use since 2026-08-14");
+                .showing("not used since records began on 2026-08-14");
         bench(
                         new UnusedUsers(),
                         remembering(89, Map.of(), Map.of("bob@pve", 89)).source())
@@ -131,7 +131,7 @@ final class UnusedUsersTest {
         bench(
                         new UnusedUsers(),
                         remembering(100, Map.of(), Map.of("bob@pve", 3)).source())
-                .passes("or is newer");
-        bench(new UnusedUsers(), remembering(100, Map.of(), Map.of()).source()).passes("or is newer");
+                .passes("used or created");
+        bench(new UnusedUsers(), remembering(100, Map.of(), Map.of()).source()).passes("used or created");
     }
 }

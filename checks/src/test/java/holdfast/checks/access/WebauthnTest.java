@@ -32,7 +32,7 @@ final class WebauthnTest {
 
     @Test
     void nodeWithoutKeysOrSettingIsSkipped() {
-        webauthn("", "pve1.example.org").skips("nobody has a WebAuthn key");
+        webauthn("", "pve1.example.org").skips("no user has a WebAuthn key");
         bench(
                         new Webauthn(),
                         alice("")
@@ -52,7 +52,7 @@ final class WebauthnTest {
         "id=Example.org, PVE1.example.org"
     })
     void domainCoveredByCertificatePasses(String setting, String name) {
-        webauthn(setting, name).passes("among the names that the members' certificates are for");
+        webauthn(setting, name).passes("a member's certificate covers the WebAuthn domain");
     }
 
     @Test
@@ -62,12 +62,12 @@ final class WebauthnTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'id=pve.example.org,origin=https://pve.example.org:8006', no member serves a certificate for pve.example.org",
-        "'id=other.org,origin=https://pve1.example.org:8006', 'the id of webauthn, other.org, is neither'",
-        "id=example.net, no member serves a certificate for example.net or a name below it",
-        "id=192.0.2.10, browsers take no address",
-        "'id=example.org,origin=http://pve1.example.org', the origin of webauthn is not an https address",
-        "rp=Lab, the id of webauthn is not a host's name"
+        "'id=pve.example.org,origin=https://pve.example.org:8006', no member serves a certificate for the WebAuthn domain pve.example.org",
+        "'id=other.org,origin=https://pve1.example.org:8006', 'the WebAuthn ID other.org is neither'",
+        "id=example.net, no member serves a certificate for the WebAuthn domain example.net or a subdomain",
+        "id=192.0.2.10, browsers do not accept IP addresses",
+        "'id=example.org,origin=http://pve1.example.org', the WebAuthn origin is not a valid HTTPS URL",
+        "rp=Lab, the WebAuthn ID is not a valid hostname"
     })
     void mismatchedSettingsAreReported(String setting, String why) {
         webauthn(setting, "pve1.example.org").failsAs(Severity.MEDIUM, why).advising("pvesh set /cluster/options");

@@ -80,8 +80,9 @@ final class ClusterConfigTest {
     void recentOffNodeBackupPasses() {
         Node.copied(ELSEWHERE, Duration.ofHours(3))
                 .bench()
-                .passes("copied to " + ELSEWHERE + ", 3 hours ago")
+                .passes("backed up to " + ELSEWHERE + ", 3 hours ago")
                 .neverPassesUnread();
+        Node.copied(ELSEWHERE, Duration.ofHours(1)).bench().passes(", 1 hour ago");
         Node.copied("/mnt/pve/nas/holdfast", Duration.ofHours(25))
                 .bench()
                 .passes()
@@ -95,12 +96,12 @@ final class ClusterConfigTest {
                 .bench()
                 .fails("no job backs up this node's configuration")
                 .advising("backup: { to: 'root@backup.example.com:/srv/pve' }")
-                .refusesToMend("does not say where copies go");
+                .refusesToMend("the policy sets no backup destination");
     }
 
     @Test
     void fixIsVerifiedByFirstBackup() {
-        Node.BARE.bench().under(NAMED).fails("nothing copies").mendedBy(steps -> {
+        Node.BARE.bench().under(NAMED).fails("no job backs up").mendedBy(steps -> {
             assertThat(steps.changes())
                     .filteredOn(Change.WriteFile.class::isInstance)
                     .hasSize(3);
@@ -121,13 +122,13 @@ final class ClusterConfigTest {
         Node.BARE
                 .bench()
                 .under("backup: { to: /mnt/usb, recipients: [age1%s, %s] }".formatted("q".repeat(58), "A".repeat(40)))
-                .refusesToMend("keys of age and of gpg");
+                .refusesToMend("both age and gpg keys");
     }
 
     @Test
     void oldBackupIsReportedWithLastError() {
         Node.copied("/mnt/pve/nas/holdfast", Duration.ofHours(50))
-                .troubled("/mnt/pve/nas/holdfast is full: 12 KiB are left, and the copy has 310")
+                .troubled("/mnt/pve/nas/holdfast is full: 12 KiB are free, but the backup needs 310 KiB")
                 .bench()
                 .fails(
                         "the last configuration backup is 50 hours old; the last run failed: /mnt/pve/nas/holdfast is full");
@@ -145,9 +146,9 @@ final class ClusterConfigTest {
     @Test
     void failedLastRunFailsEvenIfBackupIsRecent() {
         Node.copied(ELSEWHERE, Duration.ofHours(1))
-                .troubled("the copy of config.db lacks what /etc/pve holds")
+                .troubled("the copy of config.db is missing a file from /etc/pve")
                 .bench()
-                .fails("the last run failed: the copy of config.db lacks");
+                .fails("the last run failed: the copy of config.db is missing a file");
     }
 
     @Test
@@ -157,7 +158,7 @@ final class ClusterConfigTest {
         FakeSource withdrawn =
                 recent.source().answers("backup.script", section("script", "withdrawn=yes") + section("finished", ""));
         CheckBench.bench(new ClusterConfig(), withdrawn)
-                .fails("withdrawn script")
+                .fails("withdrawn version of the backup script")
                 .advising("holdfast fix --checks backup.script");
     }
 
@@ -169,7 +170,7 @@ final class ClusterConfigTest {
                         "backup.pmxcfs-log",
                         section("open", "config.db\nconfig.db-shm (deleted)\nconfig.db-wal (deleted)")
                                 + section("finished", ""));
-        CheckBench.bench(new ClusterConfig(), deleted).fails("no backup is current");
+        CheckBench.bench(new ClusterConfig(), deleted).fails("backups are out of date");
     }
 
     @Test
@@ -178,7 +179,7 @@ final class ClusterConfigTest {
         copied.there("gone").bench().fails("no longer exists");
         copied.there("0").bench().fails("has 0 bytes instead of the original 316506");
         copied.there("away").bench().fails("the storage is not mounted");
-        copied.hanging().bench().cannotTell("does not answer");
+        copied.hanging().bench().cannotTell("did not respond");
         Node.copied("/mnt/pve/nas/holdfast", Duration.ofHours(300))
                 .hanging()
                 .bench()
@@ -188,15 +189,15 @@ final class ClusterConfigTest {
 
     @Test
     void disabledTimerOrPolicyMismatchFails() {
-        Node.copied(ELSEWHERE, Duration.ofHours(3)).untimed().bench().fails("holdfast-backup.timer is off");
+        Node.copied(ELSEWHERE, Duration.ofHours(3)).untimed().bench().fails("holdfast-backup.timer is disabled");
         Node.copied("/mnt/usb", Duration.ofHours(3))
                 .bench()
                 .under(NAMED)
-                .fails("copies go to /mnt/usb, and the policy names " + ELSEWHERE);
+                .fails("backups are stored in /mnt/usb, but the policy requires " + ELSEWHERE);
         CheckBench copied = Node.copied("/mnt/usb", Duration.ofHours(3)).bench();
         copied.under("backup: { to: /mnt/usb, keep: 30 }").fails("14 backups are retained, but the policy requires 30");
         copied.under("backup: { to: /mnt/usb, recipients: [%s] }".formatted("A".repeat(40)))
-                .fails("copies are not encrypted");
+                .fails("backups are not encrypted");
     }
 
     @Test
@@ -208,13 +209,13 @@ final class ClusterConfigTest {
         Node.BARE
                 .beside("/etc/cron.d/backup\tproxmox-backup-client\twithout")
                 .bench()
-                .fails("/etc/cron.d/backup copies /etc without /etc/pve");
+                .fails("/etc/cron.d/backup backs up /etc but not /etc/pve");
         // If the policy sets a destination, backups must go there.
         Node.BARE
                 .beside("/etc/cron.d/backup\tborg\tperhaps")
                 .bench()
                 .under(NAMED)
-                .fails("nothing copies");
+                .fails("no job backs up");
     }
 
     @Test

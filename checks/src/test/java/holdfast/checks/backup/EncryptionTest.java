@@ -30,7 +30,7 @@ final class EncryptionTest {
                 .offersNoFix();
         on(new BackupNode(1).folder("usb").backup("usb", 100, 1))
                 .under("backup: { offsite: [usb] }")
-                .fails("the backups on usb (dir) can be read by whoever has them");
+                .fails("the backups on usb (dir) are not encrypted");
     }
 
     @Test
@@ -42,7 +42,7 @@ final class EncryptionTest {
                 .passes("listed in backup.kept_keys")
                 .detectsMutations();
         on(node).under("backup: { kept_keys: ['" + KEY + "'] }").passes();
-        on(node).under("backup: { kept_keys: ['aa:5b:6c:7d:8e:9f:a0:b1'] }").fails("nobody says");
+        on(node).under("backup: { kept_keys: ['aa:5b:6c:7d:8e:9f:a0:b1'] }").fails("no known copy");
         on(new BackupNode(1)
                         .row("storage", "pbs", "pbs", "away", "2001:db8::5", KEY, "1")
                         .encrypted("pbs", 100, 1))
@@ -54,7 +54,7 @@ final class EncryptionTest {
         on(new BackupNode(1)
                         .row("storage", "pbs", "pbs", "away", "2001:db8::5", KEY, "1")
                         .backup("pbs", 100, 1))
-                .failsAs(Severity.LOW, "whose newest backup is not encrypted");
+                .failsAs(Severity.LOW, "the newest backup of some guests is not encrypted");
     }
 
     @Test
@@ -68,14 +68,14 @@ final class EncryptionTest {
     @Test
     void adviceRecordsFingerprintFromKeyFile() {
         on(new BackupNode(1).server("pbs", "8.8.4.4", "1").encrypted("pbs", 100, 1))
-                .fails("the key of the backups on pbs is in the cluster")
+                .fails("the encryption key of storage pbs has no known copy outside the cluster")
                 .advising("pvesm set pbs --encryption-key /etc/pve/priv/storage/pbs.enc");
     }
 
     @Test
     void encryptedBackupsWithoutKeyRequireOldKey() {
         on(new BackupNode(1).server("pbs", "8.8.4.4", "-").encrypted("pbs", 100, 1))
-                .fails("pbs holds encrypted backups, but has no key")
+                .fails("storage pbs contains encrypted backups but has no key")
                 .advising("pvesm set pbs --encryption-key KEY_FILE");
     }
 

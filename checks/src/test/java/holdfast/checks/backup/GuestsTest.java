@@ -21,7 +21,7 @@ final class GuestsTest {
     @Test
     void recentBackupOfEachGuestPasses() {
         on(pbs(1).backup("pbs", 100, 1).backup("pbs", 101, 7))
-                .passes("all 2 guests have a backup of the last 8 days")
+                .passes("all 2 guests have a backup from the last 8 days")
                 .detectsMutations();
     }
 
@@ -31,13 +31,13 @@ final class GuestsTest {
                 .failsAs(
                         Severity.HIGH,
                         "2 of 2 guests have no backup from the last 8 days on another machine: vm:100, ct:101")
-                .showing("vm:100 on pve1: the newest is 9 days old")
+                .showing("vm:100 on pve1: the newest backup is 9 days old")
                 .showing("ct:101 on pve2: none")
                 .advising("backup: { guests_without: [100] }")
                 .offersNoFix();
         on(pbs(1).backup("pbs", 100, 3).backup("pbs", 101, 1))
                 .under("backup: { guests_days: 2 }")
-                .fails("1 of 2 guests has no backup of the last 2 days");
+                .fails("1 of 2 guests has no backup from the last 2 days");
     }
 
     @Test
@@ -45,8 +45,8 @@ final class GuestsTest {
         BackupNode one = new BackupNode(1).folder("local").backup("local", 100, 1);
         BackupNode two = new BackupNode(2).folder("local").backup("local", 101, 1);
         on(one, two)
-                .fails("2 of 2 guests have no backup of the last 8 days but on the machine that they run on")
-                .showing("vm:100 on pve1: only on its own machine, 1 days old");
+                .fails("2 of 2 guests have no backup from the last 8 days, except on the same node")
+                .showing("vm:100 on pve1: backed up on the same node only, 1 day old");
         // A disk of the other member counts as another machine.
         on(
                         new BackupNode(1).folder("local").backup("local", 101, 1),
@@ -60,15 +60,16 @@ final class GuestsTest {
                         .server("pbs", "192.0.2.11", "-")
                         .backup("pbs", 100, 1)
                         .backup("pbs", 101, 1))
-                .fails("1 of 2 guests has no backup from the last 8 days but on the machine that they run on: vm:100");
+                .fails("1 of 2 guests has no backup from the last 8 days, except on the same node: vm:100");
     }
 
     @Test
     void newAndExemptGuestsAreExcluded() {
         on(pbs(1).backup("pbs", 101, 1).made(100, 2))
-                .passes("the guest has a backup from the last 8 days on another machine; 1 more are younger");
+                .passes(
+                        "the guest has a backup from the last 8 days on another machine; new guests that need none yet: 1");
         on(pbs(1).made(100, 2).made(101, 3)).skips("no guest is older than 8 days");
-        on(pbs(1).backup("pbs", 100, 1).backup("pbs", 101, 1).withGuest(102)).passes("each of 2 guests");
+        on(pbs(1).backup("pbs", 100, 1).backup("pbs", 101, 1).withGuest(102)).passes("all 2 guests");
         on(pbs(1).backup("pbs", 101, 1))
                 .under("backup: { guests_without: [100] }")
                 .passes("the guest has a backup");
@@ -78,21 +79,21 @@ final class GuestsTest {
 
     @Test
     void unreachableStorageIsUnknownUnlessAnotherHasBackup() {
-        BackupNode silent = pbs(1).row("silent", "pbs", "it does not answer");
+        BackupNode silent = pbs(1).row("silent", "pbs", "the storage did not respond");
         on(silent)
                 .cannotTell(
-                        "cannot determine whether vm:100, ct:101 have a recent backup: storage pbs on pve1: it does not answer");
+                        "cannot determine whether vm:100, ct:101 have a recent backup: storage pbs on pve1: the storage did not respond");
         on(silent.server("nas", "192.0.2.60", "-").backup("nas", 100, 1).backup("nas", 101, 1))
-                .passesThoughUnread("each of 2 guests");
+                .passesThoughUnread("all 2 guests");
     }
 
     @Test
     void serverOnGuestNodeIsRecognizedFromAnyMember() {
         BackupNode home = new BackupNode(1).row("storage", "pbs", "pbs", "here", "192.0.2.50", "-", "0");
         on(home.backup("pbs", 100, 1), pbs(2).backup("pbs", 100, 1).backup("pbs", 101, 1))
-                .fails("1 of 2 guests has no backup from the last 8 days but on the machine that they run on: vm:100");
+                .fails("1 of 2 guests has no backup from the last 8 days, except on the same node: vm:100");
         on(pbs(2).row("host", "pbs", "pve1").backup("pbs", 100, 1).backup("pbs", 101, 1))
-                .fails("they run on: vm:100");
+                .fails("same node: vm:100");
     }
 
     @Test

@@ -18,7 +18,7 @@ final class ScriptTest {
     @Test
     void currentScriptPassesAndNoScriptIsSkipped() {
         node(section("script", "withdrawn=no")).passes().neverPassesUnread();
-        node(absent("script")).skips("no backup script");
+        node(absent("script")).skips("not installed a backup script");
     }
 
     @Test

@@ -167,7 +167,7 @@ final class StoredBackupsTest {
     @Test
     void hangingStorageTimesOut() throws Exception {
         write("etc/pve/storage.cfg", "nfs: slow\n\tserver 192.0.2.60\n\texport /srv\n\tcontent backup\n");
-        assertThat(read().silent()).containsEntry("slow", "it does not answer");
+        assertThat(read().silent()).containsEntry("slow", "the storage did not respond");
     }
 
     @Test

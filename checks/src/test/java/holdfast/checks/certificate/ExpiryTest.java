@@ -55,6 +55,7 @@ final class ExpiryTest {
         on(node().node(Pem.node(in(6))))
                 .failsAs(Severity.HIGH, "pve-ssl.pem expires in 6 days")
                 .advising("pvecm updatecerts --force");
+        on(node().node(Pem.node(in(1)))).failsAs(Severity.HIGH, "pve-ssl.pem expires in 1 day,");
         on(node().node(Pem.node(in(7)))).failsAs(Severity.LOW, "pve-ssl.pem expires in 7 days");
     }
 
@@ -62,11 +63,11 @@ final class ExpiryTest {
     void autoRenewedCertificatePassesUntilRenewalIsOverdue() {
         on(node().node(Pem.node(in(13)))).passes("the next certificate to expire is pve-ssl.pem, in 13 days");
         on(node().node(Pem.node(in(12))))
-                .failsAs(Severity.LOW, "and pveupdate, which renews it below 14, has not")
+                .failsAs(Severity.LOW, "pveupdate should have renewed it with 14 days left")
                 .mendedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
         on(node().custom(Pem.node(in(29))).ordersFromAcme()).passes();
         on(node().custom(Pem.node(in(28))).ordersFromAcme())
-                .failsAs(Severity.LOW, "and pveupdate, which renews it below 30, has not");
+                .failsAs(Severity.LOW, "pveupdate should have renewed it with 30 days left");
     }
 
     @Test
@@ -109,14 +110,14 @@ final class ExpiryTest {
     void expiringCaRequiresManualReplacement() {
         on(node().authority(Pem.authority(in(5))))
                 .fails("pve-root-ca.pem expires in 5 days")
-                .advising("plan its replacement");
+                .advising("plan to replace the CA");
     }
 
     @Test
     void invalidFileContentFails() {
         on(node().node(GARBAGE)).fails("pve-ssl.pem cannot be used: pve-ssl.pem contains no readable certificate");
         on(node().custom(GARBAGE)).fails("pveproxy-ssl.pem cannot be used");
-        on(node().node("")).fails("pve-ssl.pem holds no certificate");
+        on(node().node("")).fails("pve-ssl.pem contains no readable certificate");
     }
 
     @Test
@@ -137,7 +138,10 @@ final class ExpiryTest {
         bench(
                         new Expiry(),
                         new FakeSource()
-                                .fails("proxmox.certificates", 45, "/etc/pve is not mounted: pve-cluster does not run"))
+                                .fails(
+                                        "proxmox.certificates",
+                                        45,
+                                        "/etc/pve is not mounted: pve-cluster is not running"))
                 .cannotTell("/etc/pve is not mounted");
     }
 
@@ -183,7 +187,7 @@ final class ExpiryTest {
     @Test
     void manuallyInstalledNodeCertificateIsNotReplaced() {
         on(node().node(Pem.certificate("CN=pve1", "CN=Corporate CA", in(3))))
-                .refusesToMend("pve-ssl.pem was not made by this cluster's CA but by CN=Corporate CA");
+                .refusesToMend("pve-ssl.pem was installed manually: its issuer is CN=Corporate CA, not the cluster CA");
     }
 
     @Test
@@ -192,7 +196,7 @@ final class ExpiryTest {
         on(node().node(Pem.node(in(1))).authority(Pem.authority(in(5)))).refusesToMend("no command renews it");
         on(node().node(Pem.node(in(1))).authority(Pem.authority(in(14))))
                 .under("certificates: { warn_days: 10, fail_days: 5 }")
-                .refusesToMend("the cluster's CA ends in 14 days");
+                .refusesToMend("the cluster CA expires in 14 days");
         on(node().node(Pem.node(in(1))).authority(Pem.authority(in(15))))
                 .under("certificates: { warn_days: 10, fail_days: 5 }")
                 .mendedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
@@ -212,20 +216,20 @@ final class ExpiryTest {
 
     @Test
     void uploadedCertificateIsNotReplaced() {
-        on(node().custom(Pem.node(in(3)))).refusesToMend("pveproxy-ssl.pem was uploaded by somebody");
-        on(node().node(Pem.node(in(3))).custom(Pem.node(in(3)))).refusesToMend("was uploaded by somebody");
+        on(node().custom(Pem.node(in(3)))).refusesToMend("pveproxy-ssl.pem was uploaded manually");
+        on(node().node(Pem.node(in(3))).custom(Pem.node(in(3)))).refusesToMend("was uploaded manually");
     }
 
     @Test
     void unreadableAcmeCertificateIsNotRenewed() {
-        on(node().custom(GARBAGE).ordersFromAcme())
-                .refusesToMend("an ACME order renews a certificate that can be read");
+        on(node().custom(GARBAGE).ordersFromAcme()).refusesToMend("ACME renewal requires a readable certificate");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"", "nodes/", "nodes/../priv", "nodes/pve1;reboot", "/etc/passwd", "nodes/pve1\nnodes/pve2"})
     void fixIsRefusedWithoutValidNodeName(String target) {
-        on(node().node(Pem.node(in(3))).local(target)).refusesToMend("the node's own name");
+        on(node().node(Pem.node(in(3))).local(target))
+                .refusesToMend("the node's name under /etc/pve/nodes could not be read");
     }
 }

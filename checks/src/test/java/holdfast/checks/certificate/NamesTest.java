@@ -53,7 +53,7 @@ final class NamesTest {
     void changedAddressFails() {
         on(own("192.0.2.99 pve1 pve1.example.com"))
                 .fails("the certificate on port 8006 is not valid for 192.0.2.11")
-                .showing("the node is pve1, pve1.example.com, 192.0.2.11")
+                .showing("node names: pve1, pve1.example.com, 192.0.2.11")
                 .advising("pvecm updatecerts --force")
                 .mendedBy(steps -> assertThat(steps.changes()).hasSize(2).contains(ApiEndpoint.RELOAD));
     }
@@ -61,7 +61,7 @@ final class NamesTest {
     @Test
     void clusterAddressIsRequired() {
         on(own("10.0.0.1 pve1 pve1.example.com").member("10.0.0.1")).passes();
-        on(own("192.0.2.11 pve1 pve1.example.com").member("10.0.0.1")).fails("is not for 10.0.0.1");
+        on(own("192.0.2.11 pve1 pve1.example.com").member("10.0.0.1")).fails("is not valid for 10.0.0.1");
         on(own("2001:db8::b pve1").member("2001:db8::b").hosts("")).passes();
     }
 
@@ -79,18 +79,18 @@ final class NamesTest {
         on(own("192.0.2.11 pve1").resolver("search .")).passes();
         on(own("192.0.2.11 pve1").hosts("192.0.2.11 pve1")).passes();
         on(own("192.0.2.11 pve1 pve1.old.example"))
-                .fails("is not for pve1.example.com")
+                .fails("is not valid for pve1.example.com")
                 .advising("pvecm updatecerts --force");
     }
 
     @Test
     void certificateForOldNodeNameFails() {
-        on(own("192.0.2.11 pve")).fails("is not for pve1, pve1.example.com");
+        on(own("192.0.2.11 pve")).fails("is not valid for pve1, pve1.example.com");
     }
 
     @Test
     void commonNameAloneIsInsufficient() {
-        on(new CertificateNode()).fails("is not for pve1, pve1.example.com, 192.0.2.11");
+        on(new CertificateNode()).fails("is not valid for pve1, pve1.example.com, 192.0.2.11");
     }
 
     @Test
@@ -99,21 +99,21 @@ final class NamesTest {
         on(node).under("certificates: { names: [PVE1.example.com, 192.0.2.11] }")
                 .passes();
         on(node).under("certificates: { names: [pve.example.com] }")
-                .fails("is not for pve.example.com")
-                .refusesToMend("takes no others");
+                .fails("is not valid for pve.example.com")
+                .refusesToMend("can contain only the node's name, domain and address");
         on(own("192.0.2.11 pve1"))
                 .under("certificates: { names: [pve1.example.com] }")
-                .fails("is not for pve1.example.com")
+                .fails("is not valid for pve1.example.com")
                 .mendedBy(steps -> assertThat(steps.changes()).contains(ApiEndpoint.RELOAD));
     }
 
     @Test
     void fixIsRefusedIfServedCertificateDiffers() {
         on(own("192.0.2.11 pve1 pve1.example.com").serves(Pem.node(in(20))))
-                .fails("is not for pve1")
-                .refusesToMend("what is served is not what is in pve-ssl.pem");
+                .fails("is not valid for pve1")
+                .refusesToMend("the served certificate differs from pve-ssl.pem");
         on(own("pve").heldBy("LISTEN 0 511 0.0.0.0:8006 0.0.0.0:* users:((\"nginx\",pid=77,fd=6))"))
-                .refusesToMend("port 8006 is held by nginx");
+                .refusesToMend("port 8006 is in use by nginx");
     }
 
     // ------------------------------------------------------------------ external CA
@@ -132,18 +132,18 @@ final class NamesTest {
         on(custom("shop.example.com")).passes("serves a certificate for shop.example.com");
         on(custom("shop.example.com"))
                 .under("certificates: { names: [pve.example.com] }")
-                .failsAs(Severity.MEDIUM, "is not for pve.example.com");
+                .failsAs(Severity.MEDIUM, "is not valid for pve.example.com");
     }
 
     @Test
     void externalCertificateMustCoverPolicyNames() {
         on(custom("pve1.example.com"))
                 .under("certificates: { names: [pve1.example.com, pve.example.com] }")
-                .failsAs(Severity.MEDIUM, "is not for pve.example.com")
-                .refusesToMend("yours to order");
+                .failsAs(Severity.MEDIUM, "is not valid for pve.example.com")
+                .refusesToMend("must be ordered manually");
         on(custom("pve1.example.com").ordersFromAcme())
                 .under("certificates: { names: [pve.example.com] }")
-                .refusesToMend("the node orders its certificate for");
+                .refusesToMend("the certificate covers the node's ACME domains");
     }
 
     @Test
@@ -153,10 +153,11 @@ final class NamesTest {
                         Severity.LOW,
                         "its issuer C=US,O=Let's Encrypt,CN=R11 does not chain to a root CA that this node trusts, so an intermediate certificate may be missing")
                 .advising("pvenode cert set FULLCHAIN.pem KEY.pem")
-                .refusesToMend("only the CA that issued it");
+                .refusesToMend("only the issuing CA can provide");
         on(custom("pve1.example.com").issuerMissing())
                 .under("certificates: { names: [pve.example.com] }")
-                .fails("is not for pve.example.com; no root that this node knows");
+                .fails(
+                        "is not valid for pve.example.com; its issuer C=US,O=Let's Encrypt,CN=R11 does not chain to a root CA");
     }
 
     @Test
@@ -165,13 +166,15 @@ final class NamesTest {
         Path file = Files.writeString(directory.resolve("roots.pem"), "Our own\n" + Pem.authority(in(90)) + pki.get(0));
         String policy = "certificates: { ca_file: %s }".formatted(file);
         CertificateNode node = new CertificateNode().custom(pki.get(1)).issuerMissing();
-        on(node).fails("no root that this node knows vouches");
+        on(node).fails("does not chain to a root CA that this node trusts");
         on(node).under(policy).passes();
-        on(custom("pve1.example.com").issuerMissing()).under(policy).fails("no root that this node knows vouches");
+        on(custom("pve1.example.com").issuerMissing())
+                .under(policy)
+                .fails("does not chain to a root CA that this node trusts");
         List<String> forged = Pem.rootAndNode("CN=Example Root", in(80), "pve1.example.com");
         on(new CertificateNode().custom(forged.get(1)).issuerMissing())
                 .under(policy)
-                .fails("no root");
+                .fails("does not chain to a root CA");
     }
 
     // ------------------------------------------------------------------ unknown
@@ -180,9 +183,9 @@ final class NamesTest {
     void unreadableDataDoesNotHideMissingName() {
         on(own("192.0.2.11 pve1").local(""))
                 .under("certificates: { names: [pve.example.com] }")
-                .fails("is not for pve.example.com");
-        on(own("192.0.2.11 pve1").local("")).cannotTell("does not tell the node's name");
-        on(own("192.0.2.11 pve1").authority("")).cannotTell("whether the cluster's CA made the certificate");
+                .fails("is not valid for pve.example.com");
+        on(own("192.0.2.11 pve1").local("")).cannotTell("could not determine the node name");
+        on(own("192.0.2.11 pve1").authority("")).cannotTell("whether the cluster CA issued the certificate");
     }
 
     @Test

@@ -28,7 +28,7 @@ final class RenewalTest {
     @Test
     void activeTimerAndSuccessfulOrderPass() {
         on(node())
-                .passes("looks every day whether the certificate has to be renewed; 40 days left")
+                .passes("checks daily whether the certificate needs renewal; 40 days left")
                 .neverPassesUnread()
                 .detectsMutations();
         on(node().ordered(50, "WARNINGS: 1")).passes();
@@ -37,7 +37,7 @@ final class RenewalTest {
 
     @Test
     void nodeWithoutAcmeIsSkipped() {
-        on(new CertificateNode()).skips("orders no certificate");
+        on(new CertificateNode()).skips("does not use ACME certificates");
     }
 
     @Test
@@ -69,7 +69,7 @@ final class RenewalTest {
                 .fails(
                         "the certificate has 40 days left, and the last ACME order failed: validating challenge 'https://acme.example/1' failed")
                 .advising("pvenode task log 'UPID:pve1:00000A1B:0000C3D4:6A000000:acmerenew::root@pam:'")
-                .refusesToMend("has to be found out first");
+                .refusesToMend("must be found first");
     }
 
     @Test
@@ -87,8 +87,8 @@ final class RenewalTest {
     @Test
     void firstOrderIsNotPlacedAutomatically() {
         on(new CertificateNode().ordersFromAcme())
-                .failsAs(Severity.LOW, "never got one")
-                .refusesToMend("a first order");
+                .failsAs(Severity.LOW, "never received a certificate")
+                .refusesToMend("the first order");
     }
 
     @Test
@@ -104,7 +104,7 @@ final class RenewalTest {
     @Test
     void overdueRenewalFailsWithoutFailedTask() {
         on(node().custom(Pem.lasting(Duration.ofDays(90), in(29)))).passes();
-        on(node().custom(Pem.lasting(Duration.ofDays(90), in(27)))).fails("27 days left, and has not been renewed");
+        on(node().custom(Pem.lasting(Duration.ofDays(90), in(27)))).fails("27 days left and has not been renewed");
         on(node().custom(Pem.lasting(Duration.ofDays(6), in(5)))).passes();
     }
 }

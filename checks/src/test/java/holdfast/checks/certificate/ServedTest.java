@@ -53,7 +53,7 @@ final class ServedTest {
         on(node().serves(Pem.node(in(20)))
                         .heldBy("LISTEN 0 511 0.0.0.0:8006 0.0.0.0:* users:((\"nginx\",pid=77,fd=6))"))
                 .fails("port 8006 serves the certificate of nginx, which listens there instead of pveproxy")
-                .refusesToMend("a reload of pveproxy changes nothing about that");
+                .refusesToMend("reloading pveproxy would have no effect");
     }
 
     @Test
@@ -76,7 +76,7 @@ final class ServedTest {
     void selfSignedCertificateIsNotTrusted() {
         on(node().custom(Pem.certificate("CN=pve1", "CN=pve1", in(80))))
                 .under("certificates: { require_trusted: true }")
-                .fails("only the cluster's own CA vouches for");
+                .fails("self-signed or issued by the cluster CA");
     }
 
     @Test
@@ -110,11 +110,11 @@ final class ServedTest {
 
     @Test
     void unusableCertificateIsNotReloaded() {
-        on(node().withoutNode()).refusesToMend("the API would be gone");
+        on(node().withoutNode()).refusesToMend("take the API down");
     }
 
     @Test
     void untrustedCertificateIsNotFixable() {
-        on(node()).under("certificates: { require_trusted: true }").refusesToMend("that only you have");
+        on(node()).under("certificates: { require_trusted: true }").refusesToMend("that holdfast does not have");
     }
 }

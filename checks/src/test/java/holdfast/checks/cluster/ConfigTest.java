@@ -26,7 +26,7 @@ final class ConfigTest {
     @Test
     void sameVersionEverywherePasses() {
         bench(new Config(), SOUND.source(), SOUND.as(2).source(), SOUND.as(3).source())
-                .passes("version 3 is in use and in both files on every member that was asked")
+                .passes("version 3 is loaded and in both files on every member that was checked")
                 .neverPassesUnread();
     }
 
@@ -42,7 +42,7 @@ final class ConfigTest {
                 "debian13/two-links", "debian13/device-lms", "debian13/last-man-standing"
             })
     void recordedRunningConfigurationMatchesFile(String state) {
-        bench(new Config(), in(state).source()).passes("is in use and in both files");
+        bench(new Config(), in(state).source()).passes("is loaded and in both files");
     }
 
     @Test
@@ -63,9 +63,9 @@ final class ConfigTest {
                         SOUND.as(3).source())
                 .failsAs(
                         Severity.HIGH,
-                        "corosync runs with different versions of its configuration: pve3 with 3; pve1, pve2 with 4")
+                        "members are running different corosync configuration versions: pve3 with 3; pve1, pve2 with 4")
                 .showing("pve3: running 3, /etc/corosync 3, /etc/pve 3")
-                .refusesToMend("which of the configurations is the right one, only a person can tell");
+                .refusesToMend("holdfast cannot determine which configuration is correct");
     }
 
     @Test
@@ -74,7 +74,7 @@ final class ConfigTest {
                         new Config(),
                         SOUND.local(ConfigTest::newer).shared(ConfigTest::newer).source())
                 .fails(
-                        "pve1: corosync runs with version 3 of its configuration, /etc/corosync/corosync.conf is version 4");
+                        "pve1: corosync is running configuration version 3, but /etc/corosync/corosync.conf is version 4");
     }
 
     @Test
@@ -103,7 +103,7 @@ final class ConfigTest {
                                 .shared(text -> text.replaceFirst("quorum_votes: 1", "quorum_votes: 5"))
                                 .source())
                 .fails(
-                        "pve1: /etc/corosync/corosync.conf is version 3, which corosync runs with, and says something else");
+                        "pve1: /etc/corosync/corosync.conf differs from the running configuration, although both are version 3");
     }
 
     @Test
@@ -116,7 +116,7 @@ final class ConfigTest {
                                 .shared(text -> text + "# mine\n")
                                 .source(),
                         SOUND.as(3).source())
-                .fails("the members' /etc/corosync/corosync.conf differ: pve1, pve3 against pve2");
+                .fails("/etc/corosync/corosync.conf differs between members: pve1, pve3 vs. pve2");
     }
 
     @Test
@@ -126,7 +126,7 @@ final class ConfigTest {
                         SOUND.source()
                                 .answers("cluster.corosync-conf", "#: corosync.conf\n#= 44\n#: nodename\npve1\n#= 0\n"))
                 .fails(
-                        "pve1: corosync runs with version 3 of its configuration, and /etc/corosync/corosync.conf does not exist");
+                        "pve1: corosync is running configuration version 3, but /etc/corosync/corosync.conf does not exist");
         bench(
                         new Config(),
                         SOUND.source().answers("cluster.files", Answers.absent("corosync.conf") + Answers.finished()))
@@ -143,7 +143,8 @@ final class ConfigTest {
     @Test
     void stoppedCorosyncIsUnknown() {
         bench(new Config(), SOUND.source(), SOUND.as(2).source(), stopped())
-                .cannotTell("what corosync on pve3 runs with is not known (map: Failed to initialize the cmap API");
+                .cannotTell(
+                        "the running corosync configuration on pve3 is unknown (map: Failed to initialize the cmap API");
     }
 
     @Test
@@ -171,6 +172,6 @@ final class ConfigTest {
                         in("quorate").as(2).configured(without3, running).source(),
                         in("quorate").as(3).source())
                 .passesThoughUnread(
-                        "corosync.conf version 9 is loaded and in both files on every member that was checked; pve3 is no member");
+                        "corosync.conf version 9 is loaded and in both files on every member that was checked; pve3 is not a member");
     }
 }

@@ -62,8 +62,8 @@ final class EncryptionTest {
                         new Encryption(),
                         SOUND.source(),
                         SOUND.as(2).map(secauth(map.replace("\\n", "\n"))).source())
-                .failsAs(Severity.HIGH, "corosync on pve2 does not encrypt what it sends to the other members")
-                .refusesToMend("cannot hear each other");
+                .failsAs(Severity.HIGH, "corosync on pve2 does not encrypt cluster traffic")
+                .refusesToMend("cannot communicate");
     }
 
     @Test
@@ -71,7 +71,7 @@ final class EncryptionTest {
         bench(
                         new Encryption(),
                         SOUND.map(secauth("totem.secauth (str) = off\n")).source())
-                .fails("although corosync.conf says so: it was not loaded")
+                .fails("corosync.conf enables encryption, but has not been loaded")
                 .showing(
                         "pve1: running with transport knet, cipher none, hash none; /etc/corosync/corosync.conf: encrypted");
     }

@@ -29,7 +29,7 @@ final class LinksTest {
     void twoLinksPass() {
         bench(new Links(), in("two-links").source(), in("two-links").as(2).source())
                 .under("cluster: { min_links: 2 }")
-                .passes("by at least 2 links")
+                .passes("over at least 2 links")
                 .neverPassesUnread();
     }
 
@@ -61,7 +61,7 @@ final class LinksTest {
                         Severity.HIGH,
                         "corosync links are down between online members: link 1 between pve1 and pve3, link 1 between pve2 and pve3")
                 .showing("pve1: link 1, 198.51.100.11: pve2 connected, pve3 disconnected")
-                .refusesToMend("a network cannot be mended from a member");
+                .refusesToMend("cannot repair the network from a node");
     }
 
     @Test
@@ -75,9 +75,9 @@ final class LinksTest {
         SomeMember cutOff = in("not-quorate");
         bench(new Links(), cutOff.source())
                 .failsAs(Severity.HIGH, "pve1 reaches no other member over any corosync link")
-                .refusesToMend("a network cannot be mended from a member");
+                .refusesToMend("cannot repair the network from a node");
         bench(new Links(), cutOff.source(), in("one-member-down").as(2).source())
-                .fails("pve1 reaches none");
+                .fails("pve1 reaches no other member");
     }
 
     @Test
@@ -108,8 +108,8 @@ final class LinksTest {
 
     @Test
     void stoppedCorosyncIsUnknown() {
-        bench(new Links(), in("one-member-down").source(), stopped()).cannotTell("pve2 could not be asked");
-        bench(new Links(), stopped()).cannotTell("no member could tell");
+        bench(new Links(), in("one-member-down").source(), stopped()).cannotTell("pve2 could not be queried");
+        bench(new Links(), stopped()).cannotTell("no member reported its quorum state");
     }
 
     @Test

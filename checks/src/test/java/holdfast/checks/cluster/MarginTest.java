@@ -34,7 +34,7 @@ final class MarginTest {
     @Test
     void threeMembersCanLoseOne() {
         bench(new Margin(), in("quorate").source(), in("quorate").as(2).source())
-                .passes("3 of 3 votes, 2 needed: 1 more may go")
+                .passes("3 of 3 votes, 2 needed; spare votes: 1")
                 .neverPassesUnread();
     }
 
@@ -44,21 +44,21 @@ final class MarginTest {
                         new Margin(),
                         in("device-ffsplit").source(),
                         in("device-ffsplit-seen-by-2").source())
-                .passes("3 of 3 votes, 2 needed, QDevice included: 1 more may go");
+                .passes("3 of 3 votes, 2 needed, QDevice included; spare votes: 1");
     }
 
     @Test
     void twoNodeOptionAllowsLosingOne() {
         bench(new Margin(), in("two-node").source(), in("two-node").as(2).source())
-                .passes("2 of 2 votes, 1 needed: 1 more may go");
+                .passes("2 of 2 votes, 1 needed; spare votes: 1");
     }
 
     @Test
     void policyMayRequireNoMargin() {
         bench(new Margin(), TWO.source())
                 .under("cluster: { min_margin: 0 }")
-                .passes("2 of 2 votes, 2 needed: none may go");
-        bench(new Margin(), HEAVY.source()).under("cluster: { min_margin: 0 }").passes("2 more may go");
+                .passes("2 of 2 votes, 2 needed; spare votes: none");
+        bench(new Margin(), HEAVY.source()).under("cluster: { min_margin: 0 }").passes("spare votes: 2");
     }
 
     @Test
@@ -73,17 +73,17 @@ final class MarginTest {
         bench(new Margin(), TWO.source(), TWO.as(2).source())
                 .failsAs(
                         Severity.MEDIUM,
-                        "the cluster is quorate but can lose only 0 votes, and the policy requires 1: 2 of 2 votes, 2 needed")
+                        "the cluster is quorate but has 0 spare votes, and the policy requires 1: 2 of 2 votes, 2 needed")
                 .advising("pvecm qdevice setup")
-                .refusesToMend("quorum is never made by force")
-                .refusesToMend("1 more votes to spare need another voter");
+                .refusesToMend("holdfast does not force quorum")
+                .refusesToMend("another voter is needed to gain 1 more spare vote");
     }
 
     @Test
     void threeMembersWithOneDownHaveNoSpareVotes() {
         bench(new Margin(), in("one-member-down").source())
                 .fails(
-                        "the cluster is quorate but can lose only 0 votes, and the policy requires 1: 2 of 3 votes, 2 needed")
+                        "the cluster is quorate but has 0 spare votes, and the policy requires 1: 2 of 3 votes, 2 needed")
                 .advising("see cluster.votes");
     }
 
@@ -91,10 +91,10 @@ final class MarginTest {
     void policyMayRequireLargerMargin() {
         bench(new Margin(), in("quorate").source())
                 .under("cluster: { min_margin: 2 }")
-                .fails("it may lose only 1 votes, and the policy wants 2");
+                .fails("has 1 spare vote, and the policy requires 2");
         bench(new Margin(), in("two-node").source())
                 .under("cluster: { min_margin: 2 }")
-                .fails("it may lose only 1 votes");
+                .fails("has 1 spare vote");
     }
 
     @Test
@@ -103,7 +103,7 @@ final class MarginTest {
                         new Margin(),
                         in("device-ffsplit-daemon-stopped-on-2").source(),
                         in("device-ffsplit-daemon-stopped").source())
-                .fails("it may lose only 0 votes");
+                .fails("has 0 spare votes");
     }
 
     @Test
@@ -111,8 +111,8 @@ final class MarginTest {
         bench(new Margin(), HEAVY.source(), HEAVY.as(2).source())
                 .failsAs(
                         Severity.MEDIUM,
-                        "5 of 5 votes, 3 needed, but the loss of pve1 (3 votes) alone would cost quorum: 2 of 5 votes would remain, 3 are needed")
-                .refusesToMend("only a person can tell");
+                        "5 of 5 votes, 3 needed, but the cluster would lose quorum if pve1 (3 votes) alone failed: 2 of 5 votes would remain, 3 are needed")
+                .refusesToMend("the number of votes for each member is an administrator's decision");
     }
 
     /** 4 members and an lms device with 3 votes; two members down: 2 + 3 of 7, and 4 are needed. */
@@ -126,7 +126,7 @@ final class MarginTest {
                                         .replaceFirst("         3 .*pve3\n", ""))
                                 .source())
                 .fails(
-                        "4 of 5 votes, 3 needed, QDevice included, but the loss of the QDevice (2 votes) alone would cost quorum: 2 of 5 votes would remain, 3 are needed");
+                        "4 of 5 votes, 3 needed, QDevice included, but the cluster would lose quorum if the QDevice (2 votes) alone failed: 2 of 5 votes would remain, 3 are needed");
     }
 
     @Test
@@ -142,8 +142,8 @@ final class MarginTest {
 
     @Test
     void unreachableMemberMakesResultUnknown() {
-        bench(new Margin(), in("quorate").source(), stopped()).cannotTell("pve2 could not be asked");
-        bench(new Margin(), stopped()).cannotTell("no member could tell");
+        bench(new Margin(), in("quorate").source(), stopped()).cannotTell("pve2 could not be queried");
+        bench(new Margin(), stopped()).cannotTell("no member reported its quorum state");
     }
 
     @Test

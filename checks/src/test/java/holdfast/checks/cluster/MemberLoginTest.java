@@ -67,8 +67,8 @@ final class MemberLoginTest {
     @Test
     void unlinkedAuthorizedKeysRequireManualFix() {
         bench(new MemberLogin(), member("pve1", Map.of("pve2", DENIED)), member("pve2", Map.of("pve1", ""), 0, 0, 1))
-                .fails("root of pve1 cannot log in to pve2")
-                .refusesToMend("/root/.ssh/authorized_keys of pve2 is a file of its own");
+                .fails("root on pve1 cannot log in to pve2")
+                .refusesToMend("/root/.ssh/authorized_keys on pve2 is a local file");
     }
 
     @Test
@@ -85,8 +85,8 @@ final class MemberLoginTest {
     @Test
     void fixIsRefusedIfKeysAreNotTheOnlyCause() {
         bench(new MemberLogin(), member("pve1", Map.of("pve2", DENIED)), member("pve2", Map.of("pve1", "")))
-                .fails("root of pve1 cannot log in to pve2")
-                .refusesToMend("something else keeps them out")
+                .fails("root on pve1 cannot log in to pve2")
+                .refusesToMend("the logins fail for another reason")
                 .advising("see sshd.root-login");
         bench(
                         new MemberLogin(),
@@ -102,8 +102,8 @@ final class MemberLoginTest {
         bench(
                         new MemberLogin(),
                         member("pve1", Map.of("pve2", "")),
-                        new FakeSource().silent("cluster.member-logins", "it took too long"))
-                .cannotTell("pve2: it took too long");
+                        new FakeSource().silent("cluster.member-logins", "the command timed out"))
+                .cannotTell("pve2: the command timed out");
     }
 
     @Test
@@ -137,7 +137,7 @@ final class MemberLoginTest {
     @Test
     void memberOutsideInventoryIsTested() {
         bench(new MemberLogin(), pve3(section("login pve4", "") + section("return pve4", DENIED, 255)))
-                .fails("root of pve4 cannot log in to pve3");
+                .fails("root on pve4 cannot log in to pve3");
     }
 
     @Test
@@ -148,6 +148,6 @@ final class MemberLoginTest {
 
     @Test
     void passReportsUntestedPairs() {
-        bench(new MemberLogin(), member("pve1", Map.of("pve2", "", "pve3", ""))).passes("2 of the 6 logins");
+        bench(new MemberLogin(), member("pve1", Map.of("pve2", "", "pve3", ""))).passes("2 of the 6 SSH logins");
     }
 }

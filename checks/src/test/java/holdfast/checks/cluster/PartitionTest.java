@@ -72,10 +72,10 @@ final class PartitionTest {
         bench(new Partition(), twoOfThree(1), twoOfThree(2), cutOff())
                 .failsAs(
                         Severity.CRITICAL,
-                        "the members see different clusters: pve1, pve2 see pve1, pve2 (ring 1.11); pve3 sees pve3 (ring 3.")
+                        "members disagree on the cluster membership: pve1, pve2 see pve1, pve2 (ring 1.11); pve3 sees pve3 (ring 3.")
                 .showing("pve3: not quorate, 1 of 3 votes, 2 needed, ring 3.")
-                .advising("never 'pvecm expected'")
-                .refusesToMend("quorum is never made by force")
+                .advising("do not run 'pvecm expected'")
+                .refusesToMend("holdfast does not force quorum")
                 .refusesToMend("the corosync links between pve1, pve2, pve3 must be restored");
     }
 
@@ -114,17 +114,18 @@ final class PartitionTest {
     @Test
     void stoppedCorosyncIsUnknown() {
         bench(new Partition(), twoOfThree(1), twoOfThree(2), stopped())
-                .cannotTell("pve3 could not be queried (corosync does not answer: Cannot initialize CMAP service)");
+                .cannotTell("pve3 could not be queried (corosync is not responding: Cannot initialize CMAP service)");
     }
 
     @Test
     void oneOfThreeViewsIsUnknown() {
-        bench(new Partition(), quorate(1), stopped(), stopped()).cannotTell("pve2 could not be asked");
+        bench(new Partition(), quorate(1), stopped(), stopped()).cannotTell("pve2 could not be queried");
     }
 
     @Test
     void noReadableMemberIsUnknown() {
-        bench(new Partition(), stopped()).cannotTell("no member could tell: pve1: corosync does not answer");
+        bench(new Partition(), stopped())
+                .cannotTell("no member reported its quorum state: pve1: corosync is not responding");
     }
 
     @Test
@@ -132,7 +133,7 @@ final class PartitionTest {
         bench(new Partition(), twoOfThree(1), twoOfThree(2))
                 .cannotTell(
                         "pve3 is not visible to the other members and could not be queried: either down or in a separate partition");
-        bench(new Partition(), cutOff()).cannotTell("pve1, pve2 are not seen by the others");
+        bench(new Partition(), cutOff()).cannotTell("pve1, pve2 are not visible to the other members");
     }
 
     @Test

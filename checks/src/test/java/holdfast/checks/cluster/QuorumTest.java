@@ -104,7 +104,7 @@ final class QuorumTest {
     void policyMayNotRequireQuorum() {
         bench(new Quorum(), quorate())
                 .under("cluster: { require_quorum: false }")
-                .skips("the policy does not ask");
+                .skips("the policy does not require quorum");
     }
 
     // ------------------------------------------------------------------ fail
@@ -120,10 +120,9 @@ final class QuorumTest {
                                 conf(3, "")))
                 .failsAs(
                         Severity.CRITICAL,
-                        "the cluster has no quorum: 1 of 3 votes are present where 2 are needed; /etc/pve is read-only")
-                .advising("never 'pvecm expected'")
-                .refusesToMend(
-                        "'pvecm expected' is not a fix: 1 more votes are needed, and cnode2, cnode3 can give them");
+                        "the cluster has no quorum: 1 of 3 votes are present and 2 are needed; /etc/pve is read-only")
+                .advising("do not run 'pvecm expected'")
+                .refusesToMend("'pvecm expected': the cluster needs 1 more vote, which cnode2, cnode3 can provide");
     }
 
     @Test
@@ -135,7 +134,7 @@ final class QuorumTest {
                                 Transcripts.read("noquorum-pve9/pvecm-status.stdout"),
                                 Transcripts.read("noquorum-pve9/members.stdout"),
                                 conf(3, "")))
-                .fails("the cluster has no quorum: 1 of 3 votes are present where 2 are needed");
+                .fails("the cluster has no quorum: 1 of 3 votes are present and 2 are needed");
     }
 
     @Test
@@ -149,20 +148,21 @@ final class QuorumTest {
                                 Transcripts.read("noquorum/corosync-quorumtool-s.stdout"),
                                 Transcripts.read("noquorum/dot-members.stdout"),
                                 conf(3, "")))
-                .fails("pve3 has no quorum while others have");
+                .fails("quorum is lost on pve3 but not on the other members");
     }
 
     @Test
     void enoughVotesFailWhileWaitForAllIsPending() {
         bench(new Quorum(), SomeMember.in("wait-for-all-waiting").source())
-                .fails("2 of 3 votes are present where 2 are needed, and wait_for_all wants to see every member once");
+                .fails(
+                        "2 of 3 votes are present and 2 are needed, and wait_for_all requires every member to have joined once");
     }
 
     @Test
     void pmxcfsWithoutQuorumFails() {
         bench(new Quorum(), member(0, COUNT, Transcripts.read("corosync-stopped/members.stdout"), conf(3, "")))
-                .fails("corosync is quorate, but pmxcfs on pve1 does not say so")
-                .refusesToMend("only pmxcfs on pve1 has to see them");
+                .fails("corosync is quorate, but pmxcfs on pve1 is not")
+                .refusesToMend("pmxcfs on pve1 has not registered them");
     }
 
     // ------------------------------------------------------------------ unknown
@@ -191,11 +191,11 @@ final class QuorumTest {
                 .answers("cluster.members", Transcripts.read("corosync-stopped/members.stdout"));
         bench(new Quorum(), quorate(), quorate(), mute)
                 .cannotTell(
-                        "no fault was found on the other members, but pve3 could not be asked (corosync does not answer");
+                        "no fault was found on the other members, but pve3 could not be queried (corosync is not responding");
         FakeSource hung = corosyncStopped().silent("cluster.members", "the command timed out after 6 s");
         bench(new Quorum(), quorate(), quorate(), hung)
                 .cannotTell(
-                        "no fault was found on the other members, but pve3 could not be asked (corosync does not answer: Cannot");
+                        "no fault was found on the other members, but pve3 could not be queried (corosync is not responding: Cannot");
     }
 
     @Test
@@ -216,7 +216,7 @@ final class QuorumTest {
     @Test
     void hungPmxcfsIsUnknown() {
         bench(new Quorum(), quorate().silent("cluster.members", "the command timed out after 6 s"))
-                .cannotTell("pmxcfs on pve1 could not be asked: the command timed out after 6 s");
+                .cannotTell("pmxcfs on pve1 could not be queried: the command timed out after 6 s");
     }
 
     @Test

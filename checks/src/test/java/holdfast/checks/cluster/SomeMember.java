@@ -88,7 +88,7 @@ record SomeMember(int id, String count, String map, String links, String local, 
     private static String changed(String text, UnaryOperator<String> change) {
         String other = change.apply(text);
         if (other.equals(text)) {
-            throw new IllegalArgumentException("nothing is changed in: " + text);
+            throw new IllegalArgumentException("the change has no effect on: " + text);
         }
         return other;
     }

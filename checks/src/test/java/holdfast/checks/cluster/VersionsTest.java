@@ -32,9 +32,9 @@ final class VersionsTest {
     @Test
     void memberWithOlderQemuIsReported() {
         bench(new Versions(), with("8.4.21", "9.2.0-7"), with("9.0.3", "10.0.2-4"), with("9.0.3", "10.0.2-4"))
-                .failsAs(Severity.LOW, "started by QEMU 10.0 on pve2, pve3 cannot move to pve1 (9.2) while it runs")
+                .failsAs(Severity.LOW, "started with QEMU 10.0 on pve2, pve3 cannot live-migrate to pve1 (9.2)")
                 .showing("pve1: Proxmox VE 8.4.21, QEMU 9.2.0-7, qemu-server 8.4.4, kernel 6.8.12-11-pve")
-                .advising("bring pve1 up to the others' version");
+                .advising("upgrade pve1");
     }
 
     @Test
@@ -49,7 +49,7 @@ final class VersionsTest {
                         with("8.4.21", "9.2.0-7"),
                         with("9.0.3", "10.0.2-4"),
                         new FakeSource().silent("node.facts", "the probe returned no result"))
-                .fails("cannot move to pve1")
+                .fails("cannot live-migrate to pve1")
                 .isTheSameAfter(with("8.4.22", "9.2.1-1"), with("9.0.3", "10.0.2-4"))
                 .differsAfter(with("9.0.3", "10.0.2-4"), with("8.4.21", "9.2.0-7"));
     }

@@ -34,10 +34,10 @@ final class VotesTest {
                         new Votes(),
                         in("device-ffsplit").source(),
                         in("device-ffsplit-seen-by-2").source())
-                .passes("3 of 3 votes are present, the QDevice's among them")
+                .passes("3 of 3 votes are present, including the QDevice")
                 .neverPassesUnread();
         bench(new Votes(), in("device-lms").source(), in("device-lms-seen-by-3").source())
-                .passes("5 of 5 votes are present, the QDevice's among them");
+                .passes("5 of 5 votes are present, including the QDevice");
     }
 
     @Test
@@ -55,7 +55,7 @@ final class VotesTest {
                         in("one-member-down").as(2).source())
                 .failsAs(Severity.HIGH, "only 2 of 3 votes are present: pve3 is missing")
                 .advising("pvecm delnode NAME")
-                .refusesToMend("quorum is never made by force, and 'pvecm expected' is not a fix")
+                .refusesToMend("holdfast does not force quorum with 'pvecm expected'")
                 .refusesToMend("1 of the votes must be restored: pve3 is missing");
     }
 
@@ -131,15 +131,16 @@ final class VotesTest {
         bench(new Votes(), in(state).source())
                 .failsAs(
                         Severity.CRITICAL,
-                        "corosync on pve1 expects 1 votes where 3 are configured: somebody ran 'pvecm expected'")
+                        "corosync on pve1 expects 1 vote, but 3 are configured: 'pvecm expected' was used")
                 .advising("pvecm expected 3")
-                .refusesToMend("3 votes are configured, and only when all of them are back");
+                .refusesToMend(
+                        "3 votes are configured, and the expected votes can be raised again only when all are present");
     }
 
     @Test
     void forcedQuorumOnOneMemberIsCritical() {
         bench(new Votes(), in("quorate").source(), in("expected-lowered").source())
-                .failsAs(Severity.CRITICAL, "corosync on pve2 expects 1 votes where 3 are configured");
+                .failsAs(Severity.CRITICAL, "corosync on pve2 expects 1 vote, but 3 are configured");
     }
 
     @Test
@@ -172,13 +173,13 @@ final class VotesTest {
     @Test
     void stoppedCorosyncIsUnknown() {
         bench(new Votes(), in("quorate").source(), stopped())
-                .cannotTell("pve2 could not be queried (corosync does not answer: Cannot initialize CMAP service)");
-        bench(new Votes(), stopped()).cannotTell("no member could tell");
+                .cannotTell("pve2 could not be queried (corosync is not responding: Cannot initialize CMAP service)");
+        bench(new Votes(), stopped()).cannotTell("no member reported its quorum state");
     }
 
     @Test
     void oneOfThreeViewsIsUnknown() {
-        bench(new Votes(), in("quorate").source(), stopped(), stopped()).cannotTell("pve2 could not be asked");
+        bench(new Votes(), in("quorate").source(), stopped(), stopped()).cannotTell("pve2 could not be queried");
     }
 
     @Test

@@ -157,14 +157,14 @@ final class EnabledTest {
     @Test
     void defaultPolicyIsDrop() {
         cluster("enable: 1");
-        node().passes("input policy DROP");
+        node().passes("input policy is DROP");
     }
 
     @Test
     void rejectPolicyPasses() {
         cluster("enable: 1\npolicy_in: REJECT");
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -g PVEFW-reject"));
-        node().passes("input policy REJECT");
+        node().passes("input policy is REJECT");
     }
 
     @Test
@@ -189,7 +189,7 @@ final class EnabledTest {
     @Test
     void unrecognizedLastRuleIsUnknown() {
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ELSEWHERE"));
-        node().cannotTell("the last rule of PVEFW-HOST-IN is not understood");
+        node().cannotTell("the last rule of PVEFW-HOST-IN is not recognized");
     }
 
     @Test
@@ -225,7 +225,7 @@ final class EnabledTest {
     @ValueSource(strings = {"enable: 0", "enabled: 1", "enable 1", "# enable: 1", "policy_in: DROP"})
     void otherOptionsLeaveFirewallDisabled(String option) {
         cluster(option);
-        node().fails("the firewall is off for the whole datacenter");
+        node().fails("the firewall is disabled for the datacenter");
     }
 
     @Test
@@ -296,8 +296,8 @@ final class EnabledTest {
             })
     void ruleBeforeHookOpeningManagementPortsFails(String rules) {
         ipv4 = table("iptables", rules + "\n" + RULES);
-        node().fails("a rule before Proxmox's own lets everybody in (IPv4)")
-                .refusesToMend("a rule that is not Proxmox's");
+        node().fails("a rule before the Proxmox VE chains accepts traffic from any address (IPv4)")
+                .refusesToMend("a third-party rule");
     }
 
     @ParameterizedTest
@@ -326,8 +326,8 @@ final class EnabledTest {
             })
     void acceptAllRuleFailsRegardlessOfInputPolicy(String rules) {
         ipv4 = table("iptables", rules + "\n" + RULES);
-        node().fails("a rule of the firewall lets everybody in to every port (IPv4)")
-                .refusesToMend("whom the rule is for");
+        node().fails("a firewall rule allows any address to reach every port (IPv4)")
+                .refusesToMend("which clients need it");
     }
 
     @Test
@@ -339,7 +339,7 @@ final class EnabledTest {
     @Test
     void ipv6WithoutRulesFails() {
         ipv6 = table("ip6tables", "");
-        node().fails("switched on, but the kernel has no IPv6 rules of it").showing("IPv6 in the kernel");
+        node().fails("enabled, but its IPv6 rules are not loaded").showing("IPv6 in the kernel");
     }
 
     @Test
@@ -355,7 +355,7 @@ final class EnabledTest {
     @ValueSource(strings = {"-p tcp -m tcp --sport 443 -j RETURN", "-p tcp -m tcp --dport 1:65535 -j RETURN"})
     void ruleThatLeavesEveryPortOpenFails(String rule) {
         ipv4 = table("iptables", "-A PVEFW-HOST-IN " + rule + "\n" + RULES);
-        node().fails("lets everybody in to every port");
+        node().fails("allows any address to reach every port");
     }
 
     @ParameterizedTest
@@ -392,7 +392,7 @@ final class EnabledTest {
     void loadedTableWithUnreadableRulesIsUnknown() {
         host("nftables: 1");
         loadNftables();
-        nftRules = section("nft", "there are more rules than can be looked at", 1);
+        nftRules = section("nft", "too many firewall rules to analyze", 1);
         node().cannotTell("the nftables rules could not be read");
         nftRules = "";
         node().cannotTell("the nftables rules could not be read");
@@ -404,11 +404,11 @@ final class EnabledTest {
         ipv4 = table("iptables", "");
         String jump = "input {'jump': {'target': 'cluster-in'}}";
         loadNftables(jump, "cluster-in {'drop': null}");
-        node().passes("nftables rules loaded").neverPassesUnread();
+        node().passes("nftables rules are loaded").neverPassesUnread();
         loadNftables(jump, "cluster-in {'accept': null}");
         node().fails("the input policy is ACCEPT");
         loadNftables("cluster-in {'drop': null}");
-        node().cannotTell("the last rule of cluster-in is not understood");
+        node().cannotTell("the last rule of cluster-in is not recognized");
     }
 
     @Test
@@ -436,7 +436,7 @@ final class EnabledTest {
         host("nftables: 1");
         proxmoxFirewall = "inactive";
         backEnd = section("back-end", "", 1);
-        node().passes("iptables rules loaded");
+        node().passes("iptables rules are loaded");
     }
 
     @Test
@@ -449,7 +449,7 @@ final class EnabledTest {
     void nftablesWithoutServiceFails() {
         host("nftables: 1");
         proxmoxFirewall = "inactive";
-        node().fails("switched on, but proxmox-firewall is inactive");
+        node().fails("enabled, but proxmox-firewall is inactive");
     }
 
     @Test
@@ -491,7 +491,7 @@ final class EnabledTest {
                         new FakeSource()
                                 .answers("cluster.corosync-conf", corosync + section("nodename", "pve1"))
                                 .answers("cluster.members", members)
-                                .fails("firewall.state", 45, "/etc/pve is not mounted: pve-cluster does not run"))
+                                .fails("firewall.state", 45, "/etc/pve is not mounted: pve-cluster is not running"))
                 .cannotTell("/etc/pve is not mounted");
     }
 
@@ -560,7 +560,7 @@ final class EnabledTest {
     @Test
     void rollbackWithoutQuorumStopsServiceAndRemovesRules() {
         off();
-        node().fails("the firewall is off")
+        node().fails("the firewall is disabled")
                 .mendedBy(steps -> assertThat(steps.changes())
                         .filteredOn(Change.Rescue.class::isInstance)
                         .singleElement()
@@ -572,7 +572,7 @@ final class EnabledTest {
     @Test
     void controllerIsAllowedBeforeFirewallIsEnabled() {
         off();
-        node().fails("the firewall is off").mendedBy(steps -> {
+        node().fails("the firewall is disabled").mendedBy(steps -> {
             assertThat(inWords(steps))
                     .containsExactly(
                             "cluster.fw: add 198.51.100.7 (holdfast controller) to the IP set 'management'",
@@ -585,7 +585,8 @@ final class EnabledTest {
             assertThat(steps.risk()).isEqualTo(FixRisk.GUARDED);
             assertThat(steps.needs()).containsExactly(Remedy.Need.EVERY_MEMBER);
             assertThat(steps.settle()).hasSeconds(30);
-            assertThat(steps.notes()).anyMatch(note -> note.contains("198.51.100.7, where this run comes from"));
+            assertThat(steps.notes())
+                    .anyMatch(note -> note.contains("this machine's address 198.51.100.7 is in no admin network"));
         });
     }
 
@@ -848,9 +849,11 @@ final class EnabledTest {
                         udp UNCONN 0 0 0.0.0.0:161 0.0.0.0:*
                         udp UNCONN 0 0 0.0.0.0:40123 0.0.0.0:* users:(("chronyd",pid=1,fd=2))
                         """);
-        node().mendedBy(steps -> assertThat(steps.notes())
-                .anyMatch(note -> note.contains(
-                        "to tcp 3300 (Ceph), tcp 8007 (Proxmox Backup Server), udp 161 (SNMP): they will answer")));
+        node().mendedBy(
+                        steps -> assertThat(steps.notes())
+                                .anyMatch(
+                                        note -> note.contains(
+                                                "to tcp 3300 (Ceph), tcp 8007 (Proxmox Backup Server), udp 161 (SNMP), so these ports will be reachable only")));
     }
 
     @Test
@@ -859,7 +862,7 @@ final class EnabledTest {
         cluster("enable: 0\npolicy_out: drop");
         node().mendedBy(steps -> assertThat(steps.notes())
                 .anyMatch(note -> note.contains("policy_out: DROP"))
-                .anyMatch(note -> note.startsWith("Guests that have a firewall")));
+                .anyMatch(note -> note.contains("guests that have their own firewall")));
     }
 
     @Test
@@ -875,7 +878,7 @@ final class EnabledTest {
         off();
         cluster = section("cluster.fw", "[OPTIONS]\nenable: 0\n[RULES]\nIN SSH(DROP) -source 198.51.0.0/16\n");
         node().refusesToMend(
-                        "line 4 of cluster.fw (IN SSH(DROP) -source 198.51.0.0/16) keeps 198.51.100.7 (holdfast controller) from port 22");
+                        "line 4 of cluster.fw (IN SSH(DROP) -source 198.51.0.0/16) blocks 198.51.100.7 (holdfast controller) from port 22");
     }
 
     @Test
@@ -889,7 +892,7 @@ final class EnabledTest {
     void addressExcludedFromSetIsNotAddedAgain() {
         off();
         cluster = section("cluster.fw", "[IPSET management]\n!198.51.100.7\n");
-        node().refusesToMend("line 2 of cluster.fw (!198.51.100.7 in the IP set 'management') keeps 198.51.100.7");
+        node().refusesToMend("line 2 of cluster.fw (!198.51.100.7 in the IP set 'management') blocks 198.51.100.7");
     }
 
     @Test
@@ -960,7 +963,7 @@ final class EnabledTest {
                 .advising("IN ACCEPT -source 10.9.0.5 -p tcp -dport 9100");
         cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -source 10.9.0.0/16 -p tcp -dport 9100\n");
         node().mendedBy(steps -> assertThat(steps.notes())
-                .anyMatch(note -> note.contains("will be blocked") && note.endsWith(": 203.0.113.9.")));
+                .anyMatch(note -> note.contains("will be blocked") && note.endsWith(": 203.0.113.9")));
     }
 
     @Test
@@ -1013,7 +1016,7 @@ final class EnabledTest {
     void fixIsRefusedWithoutListeningSshServer() {
         off();
         around = around("", "");
-        node().refusesToMend("no SSH server was seen");
+        node().refusesToMend("no listening SSH server was found");
     }
 
     @Test
@@ -1022,10 +1025,10 @@ final class EnabledTest {
         host("nftables: 1");
         around = around.replace(section("networks", ""), section("networks", "migration: insecure\n"));
         node().mendedBy(steps ->
-                assertThat(steps.notes()).anyMatch(note -> note.startsWith("Guests move unencrypted")));
+                assertThat(steps.notes()).anyMatch(note -> note.startsWith("insecure migration is configured")));
         around = around.replace("migration: insecure", "migration: type=secure");
         node().mendedBy(steps ->
-                assertThat(steps.notes()).noneMatch(note -> note.startsWith("Guests move unencrypted")));
+                assertThat(steps.notes()).noneMatch(note -> note.startsWith("insecure migration is configured")));
     }
 
     @Test
@@ -1048,7 +1051,7 @@ final class EnabledTest {
     void fixIsRefusedIfMemberAddressIsUnknown() {
         off();
         members = THREE_MEMBERS.replace(", \"ip\": \"10.2.0.13\"", "");
-        node().refusesToMend("no address of the cluster member pve3 is known");
+        node().refusesToMend("the address of cluster member pve3 is unknown");
     }
 
     @Test
@@ -1056,7 +1059,7 @@ final class EnabledTest {
         off();
         members = "{ broken";
         corosync = section("corosync.conf", "nodelist {\n node {\n name: pve1\n ring0_addr: 10.1.0.11\n }\n}\n");
-        node().refusesToMend("the addresses of the cluster's members are not known");
+        node().refusesToMend("the addresses of the cluster members are unknown");
     }
 
     @Test
@@ -1071,7 +1074,7 @@ final class EnabledTest {
     void fileWithInvalidSectionHeadersIsNotEdited() {
         off();
         cluster = section("cluster.fw", "[OPTIONS]\r\nenable: 0\r\n[RULES]\r\nIN SSH(ACCEPT)\r\n");
-        node().refusesToMend("line 1 of cluster.fw, '[OPTIONS]\\x0d', looks like the beginning of a section");
+        node().refusesToMend("line 1 of cluster.fw, '[OPTIONS]\\x0d', looks like a section header");
     }
 
     @Test
@@ -1079,14 +1082,14 @@ final class EnabledTest {
         pveFirewall = "inactive";
         unitFile = "";
         around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
-        node().refusesToMend("there is no service pve-firewall");
+        node().refusesToMend("the service pve-firewall does not exist");
     }
 
     @Test
     void fixIsRefusedIfKernelRulesDifferFromFiles() {
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ACCEPT"));
         around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
-        node().refusesToMend("the kernel does something else");
+        node().refusesToMend("the kernel's rules differ");
     }
 
     // ------------------------------------------------------------------ fix: validation

@@ -114,7 +114,7 @@ final class ExposureTest {
                 "IN ACCEPT -p tcp -dport 8006 # for the phone\nIN SSH(ACCEPT) -source 10.0.0.0/8\nIN ACCEPT -source 10.0.0.0/8 -p tcp -dport 8006\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
                 .fails(
-                        "anybody can reach tcp 8006 (pveproxy) (by -A PVEFW-HOST-IN -p tcp -m tcp --dport 8006 -j RETURN)")
+                        "any address can reach tcp 8006 (pveproxy) (allowed by -A PVEFW-HOST-IN -p tcp -m tcp --dport 8006 -j RETURN)")
                 .showing("tcp 22 over IPv4: 172.29.77.0/24")
                 .mendedBy(steps -> assertThat(steps.changes())
                         .filteredOn(Change.EditFile.class::isInstance)
@@ -137,7 +137,7 @@ final class ExposureTest {
             })
     void ruleAllowingMostOfInternetFails(String rule) {
         hostRule(rule);
-        node().fails("anybody can reach");
+        node().fails("any address can reach");
     }
 
     @ParameterizedTest
@@ -165,14 +165,14 @@ final class ExposureTest {
     void unrecognizedRuleIsUnknown() {
         hostRule("-p tcp -m tcp --dport 22 -m geoip --source-country DE -j RETURN");
         node().cannotTell(
-                        "cannot determine whether anybody can reach tcp 22 (sshd): it depends on -A PVEFW-HOST-IN -p tcp -m tcp --dport 22 -m geoip");
+                        "cannot determine whether any address can reach tcp 22 (sshd): it depends on -A PVEFW-HOST-IN -p tcp -m tcp --dport 22 -m geoip");
     }
 
     @Test
     void pveproxyAccessListIsEvaluated() {
         hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
         proxies = section("proxies", "ALLOW_FROM=\"10.0.0.0/8\"\n");
-        node().fails("anybody can reach tcp 8006");
+        node().fails("any address can reach tcp 8006");
         proxies = section("proxies", "ALLOW_FROM=\"10.0.0.0/8\"\nDENY_FROM=\"all\"\nPOLICY=\"allow\"\n");
         node().passes();
         proxies = section("proxies", "ALLOW_FROM=\"10.0.0.0/8\"\nPOLICY=\"deny\"\n");
@@ -185,11 +185,11 @@ final class ExposureTest {
         proxies = section("logins", "allowusers root@10.0.0.0/8\nallowusers ops@192.168.7.9\n");
         node().passes();
         proxies = section("logins", "allowusers root@10.0.0.0/8 ops\n");
-        node().fails("anybody can reach tcp 22 (sshd)");
+        node().fails("any address can reach tcp 22 (sshd)");
         proxies = section("logins", "allowusers root@*.example.com\n");
-        node().fails("anybody can reach tcp 22 (sshd)");
+        node().fails("any address can reach tcp 22 (sshd)");
         proxies = section("logins", "sshd: no hostkeys available", 1);
-        node().fails("anybody can reach tcp 22 (sshd)");
+        node().fails("any address can reach tcp 22 (sshd)");
     }
 
     @Test
@@ -197,8 +197,8 @@ final class ExposureTest {
         sockets = SOCKETS + "tcp LISTEN 0 511 0.0.0.0:443 0.0.0.0:* users:((\"nginx\",pid=5,fd=6))\n";
         hostRule("-p tcp -m tcp --dport 443 -j RETURN");
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
-                .fails("anybody can reach tcp 443 (nginx)")
-                .refusesToMend("the IP set 'management' does not open port 443");
+                .fails("any address can reach tcp 443 (nginx)")
+                .refusesToMend("the IP set 'management' does not cover port 443");
         node().under("firewall: { public_ports: [443] }").passes();
     }
 
@@ -206,8 +206,8 @@ final class ExposureTest {
     void nodeWithoutFirewallFails() {
         rules = "*filter\n:INPUT ACCEPT [0:0]\n";
         clusterFw = "";
-        node().fails("anybody can reach tcp 22 (sshd), tcp 8006 (pveproxy)")
-                .refusesToMend("nothing else would keep strangers out: the firewall is off");
+        node().fails("any address can reach tcp 22 (sshd), tcp 8006 (pveproxy)")
+                .refusesToMend("firewall.enabled must pass first: the firewall is disabled");
         node().under("firewall: { enabled: false }").passes("the policy does not require the firewall");
     }
 
@@ -216,8 +216,8 @@ final class ExposureTest {
         hostRule("-p tcp -m tcp --dport 20:9000 -j RETURN");
         clusterFw += "IN ACCEPT -p tcp -dport 20:9000\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
-                .fails("anybody can reach")
-                .refusesToMend("opens more than the IP set 'management' does");
+                .fails("any address can reach")
+                .refusesToMend("opens more ports than the IP set 'management' does");
     }
 
     @Test
@@ -240,14 +240,14 @@ final class ExposureTest {
         node().passes();
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
                 .fails("100.64.0.0/10 can reach")
-                .fails("(by -A INPUT -i tailscale0 -j ACCEPT)");
+                .fails("(allowed by -A INPUT -i tailscale0 -j ACCEPT)");
     }
 
     @Test
     void acceptPolicyOfAnotherTableIsNotReportedAsRule() {
         rules = "*raw\n:PREROUTING ACCEPT [0:0]\n*filter\n:INPUT ACCEPT [0:0]\n";
         clusterFw = "";
-        node().fails("(no rule stands in the way)");
+        node().fails("(no rule blocks it)");
     }
 
     @Test
@@ -267,15 +267,15 @@ final class ExposureTest {
         clusterFw += "IN SSH(ACCEPT) -source 192.0.2.9 # the backup server\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
                 .advising("line 6 of cluster.fw (IN SSH(ACCEPT) -source 192.0.2.9")
-                .advising("add the source to firewall.admin_networks")
-                .notAdvising("give it a -source");
+                .advising("add its source to firewall.admin_networks")
+                .notAdvising("add a -source");
     }
 
     @Test
     void everyNodeAddressIsEvaluated() {
         links += "2: vmbr0    inet 203.0.113.5/32 scope global vmbr0\n";
         hostRule("-d 203.0.113.5/32 -p tcp -m tcp --dport 8006 -j RETURN");
-        node().fails("anybody can reach tcp 8006");
+        node().fails("any address can reach tcp 8006");
     }
 
     @Test
@@ -295,7 +295,7 @@ final class ExposureTest {
         hostRule(
                 "-m set --match-set abusers src -g PVEFW-reject\n-A PVEFW-HOST-IN -p tcp -m tcp --dport 8006 -j RETURN");
         node().fails(
-                        "anybody can reach tcp 8006 (pveproxy) (by -A PVEFW-HOST-IN -p tcp -m tcp --dport 8006 -j RETURN)");
+                        "any address can reach tcp 8006 (pveproxy) (allowed by -A PVEFW-HOST-IN -p tcp -m tcp --dport 8006 -j RETURN)");
     }
 
     private void nat(String... lines) {
@@ -311,15 +311,15 @@ final class ExposureTest {
         hostRule("-m conntrack --ctstate DNAT -j ACCEPT");
         nat(redirect);
         node().under("firewall: { admin_networks: [203.0.113.0/24], public_ports: [443] }")
-                .fails("anybody can reach tcp 8006 (pveproxy) through port 443 (by " + redirect + ")")
-                .refusesToMend("a NAT rule leads port 443 to this service");
+                .fails("any address can reach tcp 8006 (pveproxy) through port 443 (allowed by " + redirect + ")")
+                .refusesToMend("a NAT rule redirects port 443 to this service");
     }
 
     @Test
     void redirectOfRoutedAddressCounts() {
         hostRule("-m conntrack --ctstate DNAT -j ACCEPT");
         nat("-A PREROUTING -d 198.51.100.5/32 -j DNAT --to-destination 172.29.77.11");
-        node().fails("anybody can reach tcp 22 (sshd), tcp 8006 (pveproxy)");
+        node().fails("any address can reach tcp 22 (sshd), tcp 8006 (pveproxy)");
     }
 
     @Test
@@ -333,7 +333,7 @@ final class ExposureTest {
     void publishedContainerPortBypassesInputChain() {
         sockets = SOCKETS + "tcp LISTEN 0 4096 0.0.0.0:8080 0.0.0.0:* users:((\"docker-proxy\",pid=9,fd=7))\n";
         nat("-A PREROUTING -p tcp -m tcp --dport 8080 -j DNAT --to-destination 172.17.0.2:80");
-        node().fails("anybody can reach tcp 8080 (docker-proxy) (by -A PREROUTING");
+        node().fails("any address can reach tcp 8080 (docker-proxy) (allowed by -A PREROUTING");
         rules = rules.replace("-A FORWARD -j", "-A FORWARD -m conntrack --ctorigdstport 8080 -j DROP\n-A FORWARD -j");
         node().passes();
     }
@@ -347,21 +347,21 @@ final class ExposureTest {
         nat("-A PREROUTING -p tcp -m tcp --dport 8007 -j DNAT --to-destination 172.29.77.12:8006");
         node().passes();
         rules += "-A POSTROUTING -o vmbr0 -j MASQUERADE\n";
-        node().fails("anybody can reach tcp 8006 (member 172.29.77.12) through port 8007");
+        node().fails("any address can reach tcp 8006 (member 172.29.77.12) through port 8007");
     }
 
     @Test
     void fileOnNodeCannotApproveInternet() {
         hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
         clusterFw += "[ALIASES]\nlocal_network 0.0.0.0/0\n";
-        node().fails("anybody can reach tcp 8006");
+        node().fails("any address can reach tcp 8006");
     }
 
     @Test
     void serviceInVrfCounts() {
         sockets = SOCKETS + "tcp LISTEN 0 128 0.0.0.0%mgmt:2222 0.0.0.0:* users:((\"sshd\",pid=5,fd=3))\n";
         hostRule("-p tcp -m tcp --dport 2222 -j RETURN");
-        node().fails("anybody can reach tcp 2222 (sshd)");
+        node().fails("any address can reach tcp 2222 (sshd)");
     }
 
     @Test
@@ -377,7 +377,7 @@ final class ExposureTest {
         proxies = section("proxies", line + "\nDENY_FROM=all\n");
         node().passes();
         hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
-        node().cannotTell("it depends on its own list, /etc/default/pveproxy");
+        node().cannotTell("it depends on the service's access list, /etc/default/pveproxy");
     }
 
     @Test
@@ -388,9 +388,9 @@ final class ExposureTest {
         proxies = section("logins", settings);
         node().under("firewall: { admin_networks: [203.0.113.0/24] }").passes();
         proxies = section("logins", settings.replace("usedns no", "usedns yes"));
-        node().fails("anybody can reach tcp 22 (sshd)");
+        node().fails("any address can reach tcp 22 (sshd)");
         proxies = section("logins", settings.replace(":22", ":2222"));
-        node().fails("anybody can reach tcp 22 (sshd)");
+        node().fails("any address can reach tcp 22 (sshd)");
     }
 
     @Test
@@ -406,7 +406,7 @@ final class ExposureTest {
     void fixThatWouldLockOutAdministratorsIsRefused() {
         hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
         clusterFw += "IN ACCEPT -p tcp -dport 8006\n";
-        node().fails("anybody can reach").refusesToMend("firewall.admin_networks");
+        node().fails("any address can reach").refusesToMend("firewall.admin_networks");
     }
 
     @Test
@@ -415,15 +415,15 @@ final class ExposureTest {
         clusterFw += "IN ACCEPT -i vmbr0 -p tcp -dport 8006\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
                 .fails("can reach")
-                .refusesToMend("an interface or an address");
+                .refusesToMend("a specific interface or address");
     }
 
     @Test
     void sourcePortFilterDoesNotRestrictAccess() {
         hostRule("-p tcp -m tcp --sport 1024:65535 --dport 22 -j RETURN");
-        node().fails("anybody can reach tcp 22 (sshd) (by");
+        node().fails("any address can reach tcp 22 (sshd) (allowed by");
         hostRule("-p tcp -m tcp --sport 443 -j RETURN");
-        node().fails("anybody can reach");
+        node().fails("any address can reach");
         hostRule("-p tcp -m tcp --sport 20 -j DROP");
         node().passes();
     }

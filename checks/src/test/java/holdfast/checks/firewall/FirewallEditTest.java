@@ -129,8 +129,8 @@ final class FirewallEditTest {
         assertThatThrownBy(() -> on(text))
                 .isInstanceOf(EditException.class)
                 .hasMessageContaining("line 1 of cluster.fw")
-                .hasMessageContaining("Proxmox does not take it for one")
-                .hasMessageContaining("mend it");
+                .hasMessageContaining("Proxmox VE does not parse it as one")
+                .hasMessageContaining("fix the line");
     }
 
     @Test
@@ -148,7 +148,8 @@ final class FirewallEditTest {
     @Test
     void fileAbovePmxcfsLimitIsRejected() {
         assertThatThrownBy(() -> on("#".repeat(1 << 20) + "\n")).hasMessageContaining("larger than 1 MiB");
-        assertThatThrownBy(() -> on("#".repeat((1 << 20) - 2) + "\n")).hasMessageContaining("beyond 1 MiB");
+        assertThatThrownBy(() -> on("#".repeat((1 << 20) - 2) + "\n"))
+                .hasMessageContaining("would exceed the 1 MiB limit");
     }
 
     // ------------------------------------------------------------------ management IP set
@@ -223,13 +224,13 @@ final class FirewallEditTest {
     @Test
     void excludedAddressIsNotAdded() {
         assertThatThrownBy(() -> let("10.1.0.0/16").apply(Optional.of("[IPSET management]\n10.0.0.0/8\n!10.1.2.3\n")))
-                .hasMessageContaining("line 3 of cluster.fw, '!10.1.2.3', keeps 10.1.0.0/16 out");
+                .hasMessageContaining("line 3 of cluster.fw, '!10.1.2.3', explicitly excludes 10.1.0.0/16");
     }
 
     @Test
     void networkOfAllAddressesIsRejected() {
         assertThatThrownBy(() -> let("0.0.0.0/0").apply(Optional.empty()))
-                .hasMessageContaining("cannot hold 0.0.0.0/0");
+                .hasMessageContaining("cannot contain 0.0.0.0/0");
     }
 
     @Test

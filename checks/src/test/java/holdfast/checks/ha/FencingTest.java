@@ -109,7 +109,7 @@ final class FencingTest {
     @Test
     void memberWithoutArmedWatchdogFails() {
         on("", "nas", "")
-                .failsAs(Severity.HIGH, "watchdog-mux does not run on pve1")
+                .failsAs(Severity.HIGH, "watchdog-mux is not running on pve1")
                 .advising("on pve1: systemctl status watchdog-mux")
                 .refusesToMend("can reset the node");
         on("open\n", "nas", "").fails("the HA agent (LRM) is active on pve1, but no watchdog is armed there");
@@ -134,13 +134,13 @@ final class FencingTest {
     @Test
     void staleStatusMeansHaIsDown() {
         withStatus(files("healthy", 30)).passes();
-        withStatus(files("healthy", 31)).fails("no HA manager (CRM) is active").showing("LRM) of pve2 is not running");
+        withStatus(files("healthy", 31)).fails("no HA manager (CRM) is active").showing("LRM) on pve2 is not running");
     }
 
     @Test
     void agentWithoutLockFails() {
         withStatus(files("healthy", 0).replace("\"state\":\"active\"", "\"state\":\"wait_for_agent_lock\""))
-                .fails("of pve1 does not hold its lock");
+                .fails("on pve1 does not hold its lock");
     }
 
     @Test
@@ -179,7 +179,7 @@ final class FencingTest {
     void guestOnLocalDiskCannotBeRecovered() {
         on("open\narmed\n", "local-lvm", "")
                 .fails("on another member: vm:100 (local-lvm) on pve1")
-                .refusesToMend("its owner's choice");
+                .refusesToMend("guest placement is an administrator's decision");
         on("open\narmed\n", "tank", "local: 101-0\n\ttarget pve3\n").fails("vm:100 (tank) on pve1");
     }
 

@@ -34,7 +34,7 @@ final class BootsTest {
     @Test
     void bootingNewestKernelPasses() {
         on(node())
-                .passes("GRUB starts the kernel 6.8.12-11-pve, pve1 is 192.0.2.11")
+                .passes("GRUB boots kernel 6.8.12-11-pve, pve1 resolves to 192.0.2.11")
                 .detectsMutations();
     }
 
@@ -43,7 +43,7 @@ final class BootsTest {
         on(node().partitions("1111-AAAA", "2222-BBBB")
                         .partition("1111-AAAA", NEW, OLD)
                         .partition("2222-BBBB", NEW))
-                .passes("the kernel 6.8.12-11-pve is on all 2 boot partitions")
+                .passes("kernel 6.8.12-11-pve is on all 2 boot partitions")
                 .detectsMutations();
     }
 
@@ -70,7 +70,7 @@ final class BootsTest {
                         .with("hosts", "127.0.1.1")
                         .with("boot", "5 vmlinuz-6.1.0-28-amd64\n5 initrd.img-6.1.0-28-amd64")
                         .grub("0", "6.1.0-28-amd64"))
-                .passes("GRUB starts the kernel 6.1.0-28-amd64");
+                .passes("GRUB boots kernel 6.1.0-28-amd64");
     }
 
     @Test
@@ -85,14 +85,14 @@ final class BootsTest {
     @Test
     void unappliedPinIsWrittenToBootPartition() {
         on(node().with("pinned", OLD).partitions("1111-AAAA").partition("1111-AAAA", NEW, OLD))
-                .fails("boot partition 1111-AAAA starts proxmox-*, not the kernel " + OLD)
+                .fails("boot partition 1111-AAAA boots proxmox-* instead of kernel " + OLD)
                 .differsAfter(node().with("pinned", OLD)
                         .partitions("2222-BBBB")
                         .partition("2222-BBBB", NEW, OLD)
                         .source())
                 .mendedBy(steps -> assertThat(steps.changes()).hasSize(1));
         on(node().starting("proxmox-" + OLD + ".conf").partitions("1111-AAAA").partition("1111-AAAA", NEW, OLD))
-                .fails("starts proxmox-" + OLD + ".conf, not the kernel " + NEW);
+                .fails("boots proxmox-" + OLD + ".conf instead of kernel " + NEW);
     }
 
     @Test
@@ -100,7 +100,7 @@ final class BootsTest {
         CheckBench bench = on(node().partitions("1111-AAAA", "2222-BBBB")
                 .partition("1111-AAAA", NEW, OLD)
                 .partition("2222-BBBB", OLD));
-        bench.failsAs(Severity.MEDIUM, "boot partition 2222-BBBB does not have the kernel 6.8.12-11-pve");
+        bench.failsAs(Severity.MEDIUM, "boot partition 2222-BBBB does not contain kernel 6.8.12-11-pve");
         runs(bench, "proxmox-boot-tool refresh");
     }
 
@@ -128,7 +128,7 @@ final class BootsTest {
                         .with("1111-AAAA grub", StartupNode.menu("0", NEW))
                         .with("1111-AAAA", files + "9 efi/proxmox/grubx64.efi\n"))
                 .passes();
-        on(node().partitions("1111-AAAA").with("1111-AAAA", files)).fails("does not have the kernel");
+        on(node().partitions("1111-AAAA").with("1111-AAAA", files)).fails("does not contain kernel");
     }
 
     @Test
@@ -137,17 +137,17 @@ final class BootsTest {
                         .partition("1111-AAAA", NEW)
                         .without("2222-BBBB"))
                 .failsAs(Severity.MEDIUM, "boot partition 2222-BBBB is missing")
-                .refusesToMend("which partition of which disk")
+                .refusesToMend("which partition should become the boot partition")
                 .advising("proxmox-boot-tool init");
     }
 
     @Test
     void kernelMissingFromGrubMenuIsAdded() {
         CheckBench bench = on(node().grub("0", OLD));
-        bench.failsAs(Severity.MEDIUM, "the GRUB menu does not list the kernel 6.8.12-11-pve, only 6.8.12-9-pve");
+        bench.failsAs(Severity.MEDIUM, "the GRUB menu does not list kernel 6.8.12-11-pve, only 6.8.12-9-pve");
         runs(bench, "update-grub");
         on(node().without("grub"))
-                .failsAs(Severity.HIGH, "the GRUB menu does not list the kernel 6.8.12-11-pve, nor any other");
+                .failsAs(Severity.HIGH, "the GRUB menu does not list kernel 6.8.12-11-pve or any other kernel");
     }
 
     @Test
@@ -156,12 +156,12 @@ final class BootsTest {
                                 "boot",
                                 "7 vmlinuz-6.8.12-11-pve\n7 initrd.img-6.8.12-11-pve\n8 vmlinuz-6.12.9-amd64\n8 initrd.img-6.12.9-amd64")
                         .grub("0", "6.12.9-amd64", NEW))
-                .failsAs(Severity.MEDIUM, "GRUB boots the kernel 6.12.9-amd64, which is not a Proxmox VE kernel")
+                .failsAs(Severity.MEDIUM, "GRUB boots kernel 6.12.9-amd64, which is not a Proxmox VE kernel")
                 .advising("apt remove linux-image-amd64 linux-image-6.12.9-amd64");
     }
 
     @ParameterizedTest
-    @CsvSource({"'', not there", "0 initrd.img-6.8.12-11-pve, empty"})
+    @CsvSource({"'', missing", "0 initrd.img-6.8.12-11-pve, empty"})
     void kernelWithoutInitrdFails(String disk, String state) {
         on(node().with("boot", "7 vmlinuz-6.8.12-11-pve\n" + disk))
                 .failsAs(Severity.HIGH, "/boot/initrd.img-6.8.12-11-pve is " + state)
@@ -170,8 +170,8 @@ final class BootsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "127.0.1.1, HIGH, pve1 means 127.0.1.1",
-        "192.0.2.99, MEDIUM, which is no address of this node",
+        "127.0.1.1, HIGH, pve1 resolves to 127.0.1.1",
+        "192.0.2.99, MEDIUM, which is not an address of this node",
     })
     void hostNameMustResolveToNodeAddress(String address, Severity severity, String because) {
         on(node().with("hosts", address)).failsAs(severity, because).advising("getent ahosts pve1");
@@ -183,15 +183,14 @@ final class BootsTest {
                 .failsAs(Severity.MEDIUM, "pve1 is not in /etc/hosts");
         on(node().with("hosts", "").with("resolved", "192.0.2.11 STREAM pve1").with("fallback", ""))
                 .passes();
-        on(node().with("hosts", "").with("resolved", "")).failsAs(Severity.HIGH, "pve1 means nothing");
+        on(node().with("hosts", "").with("resolved", "")).failsAs(Severity.HIGH, "pve1 resolves to no address");
     }
 
     @Test
     void missingOrUnmountedFstabDeviceFails() {
         on(node().with("fstab", "missing\tmounted\t\text4\tUUID=x\t/data"))
-                .failsAs(Severity.HIGH, "/etc/fstab wants UUID=x at /data, and it is not there");
-        on(node().with("fstab", "there\tapart\t\text4\tUUID=x\t/data"))
-                .failsAs(Severity.LOW, "nothing is mounted there");
+                .failsAs(Severity.HIGH, "/etc/fstab mounts UUID=x at /data, but the device is missing");
+        on(node().with("fstab", "there\tapart\t\text4\tUUID=x\t/data")).failsAs(Severity.LOW, "it is not mounted");
     }
 
     @Test
@@ -206,7 +205,7 @@ final class BootsTest {
         bench.failsAs(Severity.HIGH, "ssh.service is running but disabled, so it will not start at the next boot");
         runs(bench, "systemctl add-wants -q multi-user.target ssh.service");
         runs(on(node().service("pve-cluster", "active", "disabled")), "systemctl enable -q pve-cluster.service");
-        on(node().service("pveproxy", "active", "masked")).refusesToMend("somebody masked it");
+        on(node().service("pveproxy", "active", "masked")).refusesToMend("masked intentionally");
         on(node().service("corosync", "inactive", "disabled")).passes();
     }
 
@@ -214,7 +213,7 @@ final class BootsTest {
     void fixIsAllOrNothing() {
         on(node().grub("0", OLD).with("network", "other"))
                 .fails(", and 1 more")
-                .refusesToMend("which of the settings are right")
+                .refusesToMend("which network settings are correct")
                 .advising("update-grub");
         on(node().grub("0", OLD).service("pveproxy", "active", "disabled"))
                 .mendedBy(steps -> assertThat(steps.changes()).hasSize(2));
@@ -224,7 +223,7 @@ final class BootsTest {
 
     @Test
     void otherBootLoadersAreSkipped() {
-        on(node().withoutLoader()).skips("other boot loaders are not judged");
+        on(node().withoutLoader()).skips("other boot loaders are not checked");
     }
 
     @Test
@@ -238,7 +237,7 @@ final class BootsTest {
     @Test
     void pinnedKernelMustBeGrubDefault() {
         on(node().with("pinned", OLD))
-                .fails("GRUB starts the kernel " + NEW + ", not the kernel " + OLD)
+                .fails("GRUB boots kernel " + NEW + " instead of kernel " + OLD)
                 .advising("kernel pin " + OLD);
         on(node().with("pinned", OLD).grub("1>1", NEW, OLD)).passes(OLD);
     }
@@ -249,8 +248,8 @@ final class BootsTest {
                 .partitions("1111-AAAA")
                 .with("1111-AAAA", "7 vmlinuz-%1$s\n7 initrd.img-%1$s".formatted(NEW));
         on(node).fails("has no grub/grub.cfg");
-        on(node.with("1111-AAAA grub", StartupNode.menu("0", OLD))).fails("starts the kernel " + OLD);
-        on(node.with("1111-AAAA grub", StartupNode.menu("1>1", NEW, OLD))).fails("does not have the kernel " + OLD);
+        on(node.with("1111-AAAA grub", StartupNode.menu("0", OLD))).fails("boots kernel " + OLD);
+        on(node.with("1111-AAAA grub", StartupNode.menu("1>1", NEW, OLD))).fails("does not contain kernel " + OLD);
     }
 
     @Test
@@ -278,7 +277,8 @@ final class BootsTest {
     @Test
     void nodeAddressMustBeConfiguredAtBoot() {
         String bridge = "iface vmbr0 inet static\naddress 192.0.2.11/24\nbridge-ports eno1";
-        on(node().with("interfaces", bridge)).fails("no interface that starts at boot has the address of pve1");
+        on(node().with("interfaces", bridge))
+                .fails("no interface that starts at boot is configured with the address of pve1");
         on(node().with("interfaces", "auto vmbr0\n" + bridge.replace(".11/", ".12/")))
                 .fails("no interface that starts");
         on(node().with(
@@ -286,7 +286,7 @@ final class BootsTest {
                                 "auto vmbr0 eno5\niface vmbr0 inet dhcp\nbridge-ports eno1\niface eno5 inet manual"))
                 .passes();
         on(node().with("interfaces", "auto vmbr0\n" + bridge.replace(".11/", ".12/") + "\niface vmbr0 inet6 auto"))
-                .fails("no interface that starts at boot has the address");
+                .fails("no interface that starts at boot is configured with the address");
         on(node().with("interfaces", "auto lo\niface lo inet loopback")).cannotTell("configures no address");
     }
 

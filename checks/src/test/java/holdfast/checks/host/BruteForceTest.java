@@ -87,7 +87,7 @@ final class BruteForceTest {
         node(
                         ATTACK + "api\t2001:db8::9\t1795390000\n",
                         with(STOPPED, Map.of("configured", "recidive\t\t\nsshd\t\t\n", "networks", "10.9.0.1/24")))
-                .fails("203.0.113.9, by SSH exceeded 100 failed logins in an hour and is not blocked, and 1 more")
+                .fails("203.0.113.9 (SSH) exceeded 100 failed logins in an hour and is not blocked, and 1 more")
                 .mendedBy(steps -> assertThat(steps.written())
                         .extracting(Change.WriteFile::model)
                         .contains(new Fail2ban.Jail(
@@ -114,7 +114,8 @@ final class BruteForceTest {
 
     @Test
     void unsafeJailNameIsNeverWritten() {
-        node(ATTACK, with(STOPPED, Map.of("configured", "a]b\t\t\n"))).refusesToMend("a name that holdfast cannot");
+        node(ATTACK, with(STOPPED, Map.of("configured", "a]b\t\t\n")))
+                .refusesToMend("jail name contains unsupported characters");
     }
 
     @Test
@@ -127,7 +128,7 @@ final class BruteForceTest {
 
     @Test
     void attackMissedByRunningJailsIsNotHiddenByRestart() {
-        node("ssh\t203.0.113.9\t1795392000\n", SET_UP).refusesToMend("did not stop 203.0.113.9");
+        node("ssh\t203.0.113.9\t1795392000\n", SET_UP).refusesToMend("did not ban 203.0.113.9");
     }
 
     @Test

@@ -83,7 +83,7 @@ final class PrivilegedUsersTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            toor;0;/bin/sh;set;0;0;1;;;;-1            | HIGH     | toor has root's user id 0
+            toor;0;/bin/sh;set;0;0;1;;;;-1            | HIGH     | toor has user id 0
             anna;1001;/bin/sh;empty;0;0;0;;;;-1       | HIGH     | anna has an empty password
             root;0;/bin/sh;empty;0;0;1;;;;-1          | CRITICAL | root has an empty password
             root;0;/bin/sh;set;0;0;1;anna otto;;;-1   | MEDIUM   | root has the same password as anna, otto
@@ -137,7 +137,7 @@ final class PrivilegedUsersTest {
 
     @Test
     void incompleteDataIsUnknownButHidesNoFailure() {
-        on(ROOT, ANNA.replace("shell", "unrecognized")).cannotTell("the sudo rules of anna are not known");
+        on(ROOT, ANNA.replace("shell", "unrecognized")).cannotTell("the sudo rules of anna are unknown");
         bench(new PrivilegedUsers(), says(1, ROOT)).cannotTell("the list of accounts is incomplete");
         bench(new PrivilegedUsers(), says(1, ROOT, ANNA)).fails("anna can become root");
     }

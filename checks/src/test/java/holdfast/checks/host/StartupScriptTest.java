@@ -60,7 +60,7 @@ final class StartupScriptTest {
     @CsvSource({"0", "1", "7", "removed>entry", "${saved_entry}"})
     void defaultResolvingToNewestKernelPasses(String choice) throws Exception {
         grubDefault(choice);
-        check().passes("GRUB starts the kernel 6.8.12-11-pve");
+        check().passes("GRUB boots kernel 6.8.12-11-pve");
     }
 
     @ParameterizedTest
@@ -71,17 +71,17 @@ final class StartupScriptTest {
     })
     void selectedKernelIsChecked(String choice) throws Exception {
         grubDefault(choice);
-        check().fails("/boot/initrd.img-6.8.12-9-pve is not there");
+        check().fails("/boot/initrd.img-6.8.12-9-pve is missing");
         grubDefault("${saved_entry}");
         node().file("/boot/grub/grubenv", "# GRUB Environment Block\nsaved_entry=" + choice + "\n####");
-        check().fails("/boot/initrd.img-6.8.12-9-pve is not there");
+        check().fails("/boot/initrd.img-6.8.12-9-pve is missing");
     }
 
     @Test
     void defaultWithoutKernelFailsAndVariableIsUnknown() throws Exception {
         node().file("/boot/grub/custom.cfg", "menuentry 'Setup' --id uefi-firmware {\n\tfwsetup\n}\n");
         grubDefault("uefi-firmware");
-        check().fails("GRUB starts the entry 'Setup'");
+        check().fails("GRUB boots the entry 'Setup'");
         grubDefault("${mine}");
         check().doesNotRecognize("${mine}");
     }
@@ -89,7 +89,7 @@ final class StartupScriptTest {
     @Test
     void changedHostNameFails() throws Exception {
         node().file("/etc/hostname", "pve-new\n");
-        check().fails("/etc/hostname has the name pve-new");
+        check().fails("/etc/hostname contains the name pve-new");
     }
 
     @Test

@@ -31,7 +31,7 @@ final class AuthFailuresTest {
     @Test
     void failuresWithinLimitPass() {
         bench(new AuthFailures(), told(row("ssh", "root", "192.0.2.7", 50), ""), told("", ""))
-                .passes("at most 50 failed logins from one address or for one user in a day")
+                .passes("at most 50 failed logins from any one address or for any one user in the last 24 hours")
                 .neverPassesUnread();
     }
 
@@ -67,8 +67,8 @@ final class AuthFailuresTest {
 
     @Test
     void unreachableMemberDoesNotHideFailure() {
-        FakeSource silent = new FakeSource().silent(LOG, "it did not answer");
-        bench(new AuthFailures(), told("", ""), silent).cannotTell("pve2: it did not answer");
+        FakeSource silent = new FakeSource().silent(LOG, "the node did not respond");
+        bench(new AuthFailures(), told("", ""), silent).cannotTell("pve2: the node did not respond");
         bench(new AuthFailures(), told(row("ssh", "-", "203.0.113.9", 60), ""), silent)
                 .fails("203.0.113.9");
     }

@@ -77,7 +77,8 @@ final class GuestSeparationTest {
     void linkLocalRuleAllowsEveryGuest() {
         rules = section("iptables", "*filter\n:INPUT DROP [0:0]\nCOMMIT\n")
                 + section("ip6tables", "*filter\n:INPUT DROP [0:0]\n-A INPUT -s fe80::/10 -j ACCEPT\nCOMMIT\n");
-        node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\n").failsAs(Severity.LOW, "guests on vmbr0 can reach 22 (sshd)");
+        node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\n")
+                .failsAs(Severity.LOW, "guests on vmbr0 can reach port 22 (sshd)");
     }
 
     /** SDN VLANs on Open vSwitch are Linux bridges with a port on the switch. */
@@ -119,13 +120,13 @@ final class GuestSeparationTest {
                         Severity.LOW,
                         "guests on vmbr0 can reach the node on port 22 (sshd), 8006 (pveproxy): the firewall allows their network 172.29.77.0/24")
                 .advising("local_network");
-        node(BRIDGES + "nic tap100i0 tap100i0 ovs-system\n").cannotTell("tap100i0 is plugged into ovs-system");
+        node(BRIDGES + "nic tap100i0 tap100i0 ovs-system\n").cannotTell("tap100i0 is connected to ovs-system");
     }
 
     @Test
     void firewallThatAllowsSingleHostsPasses() {
         firewall("", "172.29.77.11", "172.29.77.12");
-        node(BRIDGES + "nic tap100i0 fwpr100p0 vmbr0\n").passes("unless a guest takes an address in 172.29.77.11");
+        node(BRIDGES + "nic tap100i0 fwpr100p0 vmbr0\n").passes("unless a guest uses an address in 172.29.77.11");
         // The result does not depend on how Open vSwitch forwards the frames.
         node(BRIDGES + "nic tap100i0 tap100i0 ovs-system\n").passes("rules block guests");
     }
@@ -156,7 +157,8 @@ final class GuestSeparationTest {
         rules = section(
                 "iptables",
                 "*filter\n:INPUT DROP [0:0]\n-A INPUT -p tcp -m tcp --dport 8006 -j ACCEPT\n-A INPUT -s 172.29.77.0/24 -p tcp -m tcp --dport 22 -j ACCEPT\nCOMMIT\n");
-        node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\n").fails("guests on vmbr0 can reach 8006 (pveproxy), and");
+        node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\n")
+                .fails("guests on vmbr0 can reach these node ports, and no firewall rule blocks them: 8006 (pveproxy)");
     }
 
     @Test
@@ -192,7 +194,7 @@ final class GuestSeparationTest {
         rules = section(
                 "vlans",
                 "[{\"ifname\":\"vmbr0\",\"vlans\":[{\"vlan\":10}]},{\"ifname\":\"tap100i0\",\"vlans\":[{\"vlan\":1,\"flags\":[\"PVID\"]},{\"vlan\":2,\"vlanEnd\":4094}]}]");
-        node(vlans).fails("guests on eno2 can reach").advising("give each network device of a guest a VLAN tag");
+        node(vlans).fails("guests on eno2 can reach").advising("give each guest network device a VLAN tag");
         rules = rules.replace("{\"vlan\":2,", "{\"vlan\":20,");
         node(vlans).passes();
     }
@@ -200,7 +202,7 @@ final class GuestSeparationTest {
     @Test
     void openVswitchIsUnknownButHidesNoFailure() {
         String ovs = BRIDGES + "nic tap100i0 tap100i0 ovs-system\n";
-        node(ovs).cannotTell("tap100i0 is plugged into ovs-system");
+        node(ovs).cannotTell("tap100i0 is connected to ovs-system");
         node(ovs + "nic tap101i0 tap101i0 vmbr0\n").fails("guests on vmbr0 can reach");
     }
 

@@ -107,14 +107,14 @@ final class ListeningTest {
     void otherProcessOnPortFails() {
         on(api().listeners("LISTEN 0 511 *:8006 *:* users:((\"nginx\",pid=77,fd=6))"))
                 .fails("port 8006 is in use by nginx instead of pveproxy")
-                .showing("*:8006 held by nginx");
+                .showing("*:8006 in use by nginx");
     }
 
     @Test
     void otherProcessAlongsidePveproxyFails() {
         on(api().listeners(ApiAnswer.PVEPROXY
                         + "\nLISTEN 0 511 192.0.2.1:8006 0.0.0.0:* users:((\"socat\",pid=78,fd=5))"))
-                .fails("port 8006 is held by socat");
+                .fails("port 8006 is in use by socat");
     }
 
     @Test
@@ -134,7 +134,7 @@ final class ListeningTest {
     void loopbackOnlyFails() {
         on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "127.0.0.1:8006"))
                         .settings("LISTEN_IP=127.0.0.1"))
-                .fails("pveproxy listens only on 127.0.0.1: nobody can reach the API");
+                .fails("pveproxy listens only on 127.0.0.1, so neither clients nor other members can reach the API");
     }
 
     @Test
@@ -176,9 +176,9 @@ final class ListeningTest {
     @Test
     void restartLoopFails() {
         on(api(), unit("pveproxy", "loaded", "active", "running", 12, 20), unit("pvedaemon"))
-                .fails("pveproxy restarts again and again");
+                .fails("pveproxy keeps restarting");
         on(api().listeners(""), unit("pveproxy", "loaded", "activating", "auto-restart", 4, 0), unit("pvedaemon"))
-                .fails("pveproxy restarts again and again");
+                .fails("pveproxy keeps restarting");
     }
 
     @Test
@@ -187,7 +187,7 @@ final class ListeningTest {
                         api().listeners("LISTEN 0 5 0.0.0.0:8006 0.0.0.0:* users:((\"python3\",pid=9,fd=3))"),
                         unit("pveproxy", "loaded", "failed", "failed", 5, 0),
                         unit("pvedaemon"))
-                .fails("port 8006 is held by python3");
+                .fails("port 8006 is in use by python3");
     }
 
     @Test
@@ -200,7 +200,7 @@ final class ListeningTest {
     @Test
     void serverErrorFails() {
         on(api().http("500 ipcc_send_rec[1] failed: Connection refused"))
-                .fails("the API answers with 500 ipcc_send_rec[1] failed: Connection refused");
+                .fails("the API returns HTTP 500 ipcc_send_rec[1] failed: Connection refused");
     }
 
     @Test
@@ -226,7 +226,7 @@ final class ListeningTest {
     @Test
     void missingHttpResponseAfterHandshakeFails() {
         on(new ApiAnswer().tls("CONNECTED(00000003)\n" + CERTIFICATE))
-                .fails("port 8006 speaks TLS, but no answer came to a request")
+                .fails("port 8006 completes the TLS handshake, but did not respond to an HTTP request")
                 .advising("timeout 5 ls /etc/pve");
     }
 
@@ -249,7 +249,7 @@ final class ListeningTest {
     @Test
     void allowFromAloneRestrictsNothing() {
         on(new ApiAnswer().tls("CONNECTED(00000003)\nwrite:errno=104").settings("ALLOW_FROM=10.0.0.0/8"))
-                .fails("TLS does not finish");
+                .fails("the TLS handshake does not complete");
     }
 
     @Test
@@ -286,7 +286,7 @@ final class ListeningTest {
 
     @ParameterizedTest
     @CsvSource(textBlock = """
-            # found                        fix                                                                        undo
+            # state                          fix                                                                              undo
             inactive, enabled,        true,  systemctl start P,                                                               systemctl enable -q P && systemctl stop P
             inactive, disabled,       false, systemctl enable -q P && systemctl start P,                                      systemctl disable -q P && systemctl stop P
             inactive, masked,         true,  systemctl unmask -q P && systemctl start P,                                      systemctl enable -q P && systemctl stop P && systemctl mask -q P
@@ -330,30 +330,30 @@ final class ListeningTest {
     @Test
     void fixIsRefusedIfAnotherProgramUsesPort() {
         on(api().listeners("LISTEN 0 511 *:8006 *:* users:((\"nginx\",pid=77,fd=6))"))
-                .refusesToMend("port 8006 is held by nginx (pid 77)");
+                .refusesToMend("port 8006 is in use by nginx (pid 77)");
         on(
                         api().listeners("LISTEN 0 5 0.0.0.0:8006 0.0.0.0:* users:((\"python3\",pid=9,fd=3))"),
                         unit("pveproxy", "loaded", "failed", "failed", 5, 0),
                         unit("pvedaemon"))
-                .refusesToMend("port 8006 is held by python3 (pid 9)");
+                .refusesToMend("port 8006 is in use by python3 (pid 9)");
     }
 
     @Test
     void fixIsRefusedIfCauseIsUnknown() {
         on(api(), unit("pveproxy", "loaded", "active", "running", 12, 20), unit("pvedaemon"))
-                .refusesToMend("pveproxy ends again and again by itself");
-        on(api().listeners("")).refusesToMend("listens nowhere");
-        on(api().tls("CONNECTED(00000003)")).refusesToMend("has to be found out");
-        on(api().http("500 Internal Server Error")).refusesToMend("has to be found out");
+                .refusesToMend("pveproxy keeps crashing");
+        on(api().listeners("")).refusesToMend("not listening");
+        on(api().tls("CONNECTED(00000003)")).refusesToMend("the cause must be found first");
+        on(api().http("500 Internal Server Error")).refusesToMend("the cause must be found first");
         on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "127.0.0.1:8006"))
                         .settings("LISTEN_IP=127.0.0.1"))
-                .refusesToMend("somebody's decision");
+                .refusesToMend("an administrator's decision");
     }
 
     @Test
     void fixIsRefusedWhileServiceIsActivating() {
         on(api().listeners(""), unit("pveproxy", "loaded", "activating", "start-pre", 0, 0), unit("pvedaemon"))
-                .refusesToMend("pveproxy is activating at this moment");
+                .refusesToMend("pveproxy is currently activating");
     }
 
     @Test

@@ -77,7 +77,7 @@ final class TlsTest {
     void clientSideFailureIsUnknown() {
         on(api().outdated("error:0A0000BF:SSL routines:tls_setup_handshake:no protocols available"))
                 .cannotTell("no protocols available");
-        on(api().staticKey("")).cannotTell("openssl could not try it");
+        on(api().staticKey("")).cannotTell("openssl could not run the test");
         on(api().outdated("").staticKey(STATIC)).fails("which has no forward secrecy");
         on(api().tls("connect:errno=111")).cannotTell("see pveproxy.listening");
     }
@@ -94,9 +94,9 @@ final class TlsTest {
                             edit -> assertThat(edit.path()).isEqualTo("/etc/default/pveproxy"));
             assertThat(steps.risk()).isEqualTo(FixRisk.GUARDED);
         });
-        on(api().staticKey(STATIC), "garbage").refusesToMend("that comes first");
+        on(api().staticKey(STATIC), "garbage").refusesToMend("must be fixed first");
         on(api().staticKey(STATIC).listeners("LISTEN 0 511 *:8006 *:* users:((\"nginx\",pid=77,fd=6))"))
-                .refusesToMend("port 8006 is held by nginx");
+                .refusesToMend("port 8006 is in use by nginx");
     }
 
     // ------------------------------------------------------------------ file edit

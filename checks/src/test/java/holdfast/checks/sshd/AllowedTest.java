@@ -13,7 +13,7 @@ final class AllowedTest {
         String name = "a".repeat(20_000);
         for (String keyword : List.of("denygroups", "allowusers")) {
             assertThatThrownBy(() -> Allowed.in(Map.of(keyword, "*" + name + "b"), name, "192.0.2.1", List.of(name)))
-                    .hasMessageContaining("longer than is looked through");
+                    .hasMessageContaining("too long to evaluate");
         }
     }
 }

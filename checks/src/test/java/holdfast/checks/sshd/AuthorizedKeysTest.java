@@ -61,7 +61,7 @@ final class AuthorizedKeysTest {
                 .failsAs(
                         Severity.LOW,
                         ANNAS + " (anna@desk), for root, is not approved: sshd.authorized_keys in the policy is empty")
-                .refusesToMend("nobody but you can tell")
+                .refusesToMend("cannot determine which of these keys are legitimate")
                 .advising("sshd: { authorized_keys: ['%s'] }".formatted(ANNAS));
         on(with(ANNA)).under(LIST.formatted(ANNAS)).passes(ANNAS);
     }
@@ -88,7 +88,7 @@ final class AuthorizedKeysTest {
                         Severity.HIGH,
                         "SHA256:pve9 (root@pve9), for root, belongs to a node that is no longer a cluster member");
         // The root user of a workstation has such a comment too.
-        on(with(key("ED25519", 256, "SHA256:desk", "", "root@desk"))).failsAs(Severity.LOW, "is not listed");
+        on(with(key("ED25519", 256, "SHA256:desk", "", "root@desk"))).failsAs(Severity.LOW, "is not approved");
     }
 
     @ParameterizedTest
@@ -116,7 +116,7 @@ final class AuthorizedKeysTest {
                         Severity.MEDIUM,
                         "SHA256:pve2 (root@pve2), for root, is one of 2 keys that claim to belong to the same member")
                 .under(LIST.formatted(MINE))
-                .refusesToMend("nobody but you can tell");
+                .refusesToMend("cannot determine which of these keys are legitimate");
         // A node can identify its own key.
         on(with(key("RSA", 4096, "SHA256:other", "member", "root@pve1"))
                         .keys("=", "/root/.ssh/id_rsa.pub", "read\t-", PVE1))
@@ -132,7 +132,7 @@ final class AuthorizedKeysTest {
 
     @Test
     void unloadedConfigurationIsUnknown() {
-        on(with().changedSecondsAfterStart(60)).cannotTell("after sshd last read its files");
+        on(with().changedSecondsAfterStart(60)).cannotTell("after sshd last loaded its configuration");
     }
 
     @Test
@@ -151,7 +151,7 @@ final class AuthorizedKeysTest {
         on(with(key(type, bits, ANNAS, "", "anna@desk")))
                 .under(LIST.formatted(ANNAS))
                 .failsAs(severity, "is weak: " + type)
-                .refusesToMend("somebody may need a weak key");
+                .refusesToMend("a weak key may still be needed");
     }
 
     @Test

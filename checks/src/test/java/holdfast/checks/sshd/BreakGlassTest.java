@@ -41,7 +41,9 @@ final class BreakGlassTest {
 
     @Test
     void userWithKeyAndSudoPasses() {
-        node(openToOps()).passes("ops, root can log in by key and become root").neverPassesUnread();
+        node(openToOps())
+                .passes("ops, root can log in with a key and become root")
+                .neverPassesUnread();
     }
 
     private static CheckBench ops(FakeSource source) {
@@ -64,13 +66,13 @@ final class BreakGlassTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            usepam                   | no                  | with UsePAM no, sshd refuses an account whose password is locked
-            forcecommand             | internal-sftp       | ForceCommand internal-sftp replaces its shell
-            chrootdirectory          | /srv                | ChrootDirectory /srv confines it
+            usepam                   | no                  | with UsePAM no, sshd rejects an account whose password is locked
+            forcecommand             | internal-sftp       | ForceCommand internal-sftp replaces the shell
+            chrootdirectory          | /srv                | ChrootDirectory /srv confines logins
             maxsessions              | 0                   | MaxSessions 0
             refuseconnection         | yes                 | RefuseConnection
             pubkeyacceptedalgorithms | rsa-sha2-512        | PubkeyAcceptedAlgorithms excludes ED25519
-            authenticationmethods    | publickey,publickey | asks for more than its key
+            authenticationmethods    | publickey,publickey | requires more than the user's key
             """)
     void settingThatRejectsUserFailsWithoutLogin(String keyword, String value, String why) {
         SshdNode node = openToOps().forLogins(keyword, value);
@@ -100,7 +102,7 @@ final class BreakGlassTest {
     void localCertificateAuthorityCountsIfPrincipalIsAllowed() {
         SshdNode node = open().person("ops").keys("*", "/etc/ssh/ca.pub", "read\t-", KEY);
         ops(node.source()).passes("inferred from the configuration");
-        ops(node.forLogins("principals", "").source()).fails("lists no principal");
+        ops(node.forLogins("principals", "").source()).fails("no principal in AuthorizedPrincipalsFile");
     }
 
     @Test
@@ -118,7 +120,8 @@ final class BreakGlassTest {
         SshdNode node = openToOps().pam("sshd account pam_access");
         ops(node.source()).cannotTell("pam_access may reject the login");
         ops(node.source().loginTest("ops", Outcome.ROOT, "")).passes("verified by a login");
-        ops(node.source().loginTest("ops", Outcome.FAILED, "sshd refused")).fails("ops: sshd refused");
+        ops(node.source().loginTest("ops", Outcome.FAILED, "sshd rejected the login"))
+                .fails("ops: sshd rejected the login");
         ops(node.source().offered(new OfferedAlgorithms("", List.of(), List.of(), List.of(), List.of())))
                 .passes("verified by a login");
     }
@@ -133,8 +136,8 @@ final class BreakGlassTest {
 
     @Test
     void unreadConfigurationOrKeysAreUnknown() {
-        ops(openToOps().changedSecondsAfterStart(60).source()).cannotTell("after sshd last read its files");
-        ops(openToOps().systemdFails("timeout").source()).cannotTell("systemd does not tell");
+        ops(openToOps().changedSecondsAfterStart(60).source()).cannotTell("after sshd last loaded its configuration");
+        ops(openToOps().systemdFails("timeout").source()).cannotTell("systemd did not report");
         ops(openToOps().keygenFails("Killed").source()).cannotTell("ssh-keygen failed: Killed");
     }
 
@@ -168,12 +171,12 @@ final class BreakGlassTest {
     @CsvSource(delimiter = '|', textBlock = """
             read       | command | command= replaces the shell
             read       | expired | expiry-time= has passed
-            read       | invalid | an option is not valid
+            read       | invalid | a key option is invalid
             read       | not-from=192.0.2.7 | from= excludes 192.0.2.7
-            read       | member  | there is no key for it
-            unsafe     | ''      | others may write to /home/ops
-            unreadable | ''      | it may not read its own keys
-            hangs      | ''      | the file system hangs below /home/ops
+            read       | member  | the user has no authorized key
+            unsafe     | ''      | other users can write to /home/ops
+            unreadable | ''      | the user cannot read the key file
+            hangs      | ''      | the file system hangs when reading /home/ops
             """)
     void unusableKeysDoNotCount(String state, String mark, String why) {
         node(open().person("ops")
@@ -188,11 +191,11 @@ final class BreakGlassTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            0 | locked | 0,0 | free  | no shell that can be started
+            0 | locked | 0,0 | free  | no usable login shell
             1 | locked | 1,0 | free  | the account has expired
-            1 | locked | 0,1 | free  | its password has expired
-            1 | set    | 0,0 | none  | it cannot become root with sudo
-            1 | locked | 0,0 | asked | sudo asks for its password, and it has none
+            1 | locked | 0,1 | free  | the password has expired
+            1 | set    | 0,0 | none  | the user cannot become root with sudo
+            1 | locked | 0,0 | asked | sudo requires the user's password, but none is set
             """)
     void accountProblemsAreReported(int shell, String password, String expired, String sudo, String why) {
         node(openToOps().person("ops", shell, password, expired.replace(',', '\t'), sudo))
@@ -211,7 +214,7 @@ final class BreakGlassTest {
 
     @ParameterizedTest
     @CsvSource({
-        "permitrootlogin, forced-commands-only, PermitRootLogin forced-commands-only keeps it out",
+        "permitrootlogin, forced-commands-only, PermitRootLogin forced-commands-only blocks the login",
         "authenticationmethods, password, AuthenticationMethods password requires more than the user's key",
         "pubkeyauthentication, no, sshd does not accept public keys"
     })
@@ -248,7 +251,7 @@ final class BreakGlassTest {
     void keysOnlyInEtcPveFail() {
         bench(new BreakGlass(), open().source())
                 .under("sshd: { break_glass: [root] }")
-                .fails("while /etc/pve hangs nobody gets in")
+                .fails("no break-glass user can log in while /etc/pve hangs")
                 .advising("authorized_keys2");
         bench(
                         new BreakGlass(),

@@ -52,11 +52,11 @@ final class CryptoTest {
     @CsvSource({"1024, MEDIUM", "2048, LOW"})
     void smallRsaHostKeyFails(int bits, Severity severity) {
         on(node().rsaHostKey(bits), offer("curve25519-sha256", "aes256-ctr", "hmac-sha2-512-etm@openssh.com"))
-                .failsAs(severity, "the host key /etc/ssh/ssh_host_rsa_key is weak: RSA of " + bits)
+                .failsAs(severity, "the host key /etc/ssh/ssh_host_rsa_key is weak: RSA with " + bits)
                 .offersNoFix();
         on(node().rsaHostKey(bits).allows("macs", DEBIAN_MACS), offer("curve25519-sha256", "aes256-ctr", DEBIAN_MACS))
                 .fails("weak algorithms")
-                .showing("RSA of " + bits);
+                .showing("RSA with " + bits);
     }
 
     @Test
@@ -120,7 +120,7 @@ final class CryptoTest {
     void unloadedConfigurationAdvisesReload() {
         on(new SshdNode(), offer("curve25519-sha256", "aes256-ctr,3des-cbc", "hmac-sha2-512-etm@openssh.com"))
                 .fails("weak algorithms: 3des-cbc")
-                .refusesToMend("the daemon has not read them")
+                .refusesToMend("sshd has not been reloaded")
                 .advising("systemctl reload ssh");
     }
 

@@ -55,7 +55,8 @@ final class MaxAuthTriesTest {
     void valueAbovePolicyFailsAndOffersDropIn() {
         on(new SshdNode().end(MAIN))
                 .under("sshd: { max_auth_tries: 4 }")
-                .fails("6 attempts for each connection instead of 4: MaxAuthTries 6 is sshd's default")
+                .fails(
+                        "6 login attempts per connection instead of 4: no file sets MaxAuthTries, so the value 6 is the default")
                 .offers("/etc/ssh/sshd_config.d/00-holdfast-max-auth-tries.conf", """
                         # Written by holdfast for the check sshd.max-auth-tries.
                         MaxAuthTries 4
@@ -72,9 +73,9 @@ final class MaxAuthTriesTest {
                         .line(MAIN, 80, "Match Address 10.9.0.0/16")
                         .line(MAIN, 81, "MaxAuthTries 20")
                         .end(MAIN))
-                .fails("20 attempts for each connection instead of 6")
+                .fails("20 login attempts per connection instead of 6")
                 .refusesToMend(
-                        "MaxAuthTries 20 in /etc/ssh/sshd_config:81 stands in the block 'Match Address 10.9.0.0/16'");
+                        "MaxAuthTries 20 in /etc/ssh/sshd_config:81 is in the block 'Match Address 10.9.0.0/16'");
     }
 
     @Test

@@ -44,7 +44,7 @@ final class PasswordAuthenticationTest {
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .end(MAIN))
                 .fails(
-                        "any user can log in with a password from anywhere: PasswordAuthentication yes is sshd's default")
+                        "any user can log in with a password from any address: no file sets PasswordAuthentication, so the value yes is the default")
                 .offers("/etc/ssh/sshd_config.d/00-holdfast-password-authentication.conf", """
                         # Written by holdfast for the check sshd.password-authentication.
                         PasswordAuthentication no
@@ -60,13 +60,13 @@ final class PasswordAuthenticationTest {
                         .end("/etc/ssh/sshd_config.d/50-cloud-init.conf")
                         .line(MAIN, 57, "PasswordAuthentication no")
                         .end(MAIN))
-                .fails("PasswordAuthentication yes, /etc/ssh/sshd_config.d/50-cloud-init.conf:1");
+                .fails("PasswordAuthentication yes is set in /etc/ssh/sshd_config.d/50-cloud-init.conf:1");
     }
 
     @Test
     void keyboardInteractiveWithPamCountsAsPassword() {
         on(node().says("kbdinteractiveauthentication", "yes").line(MAIN, 62, "ChallengeResponseAuthentication yes"))
-                .fails("ChallengeResponseAuthentication yes, /etc/ssh/sshd_config:62");
+                .fails("ChallengeResponseAuthentication yes is set in /etc/ssh/sshd_config:62");
     }
 
     @Test
@@ -85,7 +85,7 @@ final class PasswordAuthenticationTest {
     void keyboardInteractiveWithPamDeviceCountsAsPassword() {
         on(node().says("kbdinteractiveauthentication", "yes")
                         .says("authenticationmethods", "publickey keyboard-interactive:pam"))
-                .fails("any user may log in with a password");
+                .fails("any user can log in with a password");
     }
 
     @Test
@@ -93,7 +93,7 @@ final class PasswordAuthenticationTest {
         on(node().says("passwordauthentication", "yes")
                         .says("kbdinteractiveauthentication", "yes")
                         .says("authenticationmethods", "password,keyboard-interactive"))
-                .fails("any user may log in with a password");
+                .fails("any user can log in with a password");
     }
 
     @Test
@@ -104,13 +104,13 @@ final class PasswordAuthenticationTest {
                         .line(MAIN, 61, "    PasswordAuthentication yes")
                         .end(MAIN))
                 .fails(
-                        "backup can log in with a password from 192.0.2.7 (the holdfast controller): PasswordAuthentication yes, /etc/ssh/sshd_config:61 (under Match User backup)");
+                        "backup can log in with a password from 192.0.2.7 (the holdfast controller): PasswordAuthentication yes is set in /etc/ssh/sshd_config:61 (under Match User backup)");
     }
 
     @Test
     void networkAllowedByMatchBlockIsReported() {
         on(node().matched("10.9.0.1").says("nobody", "10.9.0.1", "passwordauthentication", "yes"))
-                .fails("any user may log in with a password from 10.9.0.1 (listed in a Match block)");
+                .fails("any user can log in with a password from 10.9.0.1 (listed in a Match block)");
     }
 
     @Test
@@ -120,7 +120,7 @@ final class PasswordAuthenticationTest {
                 .passes();
         on(node().says("root", SshdNode.CLIENT, "passwordauthentication", "yes")
                         .says("root", SshdNode.CLIENT, "permitrootlogin", "yes"))
-                .fails("root may log in with a password from 192.0.2.7");
+                .fails("root can log in with a password from 192.0.2.7");
     }
 
     @Test
@@ -130,9 +130,9 @@ final class PasswordAuthenticationTest {
 
     @Test
     void missingSettingIsUnknown() {
-        on(node().silentAbout("passwordauthentication")).cannotTell("says nothing of passwordauthentication");
+        on(node().silentAbout("passwordauthentication")).cannotTell("sshd -T did not report passwordauthentication");
         on(node().silentAbout("kbdinteractiveauthentication"))
-                .cannotTell("says nothing of kbdinteractiveauthentication");
+                .cannotTell("sshd -T did not report kbdinteractiveauthentication");
     }
 
     @Test
@@ -150,7 +150,7 @@ final class PasswordAuthenticationTest {
                                 .end(MAIN)
                                 .source()
                                 .login("ops", false))
-                .refusesToMend("this run logs in with a password");
+                .refusesToMend("holdfast logged in with a password");
     }
 
     @Test
@@ -170,7 +170,8 @@ final class PasswordAuthenticationTest {
                         .says("carl", SshdNode.CLIENT, "authenticationmethods", "publickey,keyboard-interactive")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .end(MAIN))
-                .refusesToMend("AuthenticationMethods publickey,keyboard-interactive asks carl");
+                .refusesToMend(
+                        "AuthenticationMethods publickey,keyboard-interactive requires a password or code from carl");
     }
 
     @Test

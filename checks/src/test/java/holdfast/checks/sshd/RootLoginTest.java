@@ -23,7 +23,8 @@ final class RootLoginTest {
     private static final String PEERS_ONLY = """
             # Written by holdfast for the check sshd.root-login.
             PermitRootLogin no
-            # Proxmox VE needs root between members: migration, replication and shells. A Match block ends with its file.
+            # Proxmox VE requires root logins between cluster members for migration, replication and shells.
+            # This Match block applies only to the end of this file.
             Match Address 10.0.0.12
                 PermitRootLogin prohibit-password
             """;
@@ -49,13 +50,13 @@ final class RootLoginTest {
 
     @Test
     void standaloneNodeWithoutRootLoginPasses() {
-        on(node()).passes("the most permissive SSH root login setting is 'n'o").neverPassesUnread();
+        on(node()).passes("the most permissive SSH root login setting is 'no'").neverPassesUnread();
     }
 
     @Test
     void keyLoginBetweenMembersPasses() {
         on(node().clustered().says("root", SshdNode.PEER, "permitrootlogin", "without-password"))
-                .passes("cluster members reach each other")
+                .passes("cluster members are allowed to log in")
                 .neverPassesUnread();
     }
 
@@ -69,7 +70,7 @@ final class RootLoginTest {
 
     @Test
     void passwordLoginPassesIfPolicyAllowsIt() {
-        on(installed()).under("sshd: { root_login: yes }").passes("at most yes");
+        on(installed()).under("sshd: { root_login: yes }").passes("setting is 'yes'");
     }
 
     // ------------------------------------------------------------------ fail, and the effective line
@@ -79,7 +80,7 @@ final class RootLoginTest {
         on(installed())
                 .failsAs(
                         Severity.HIGH,
-                        "root can log in with a password from anywhere: PermitRootLogin yes, /etc/ssh/sshd_config:33; no drop-in overrides it")
+                        "root can log in with a password from any address: PermitRootLogin yes is set in /etc/ssh/sshd_config:33; no drop-in file overrides it")
                 .showing("sshd -T -C user=root,addr=192.0.2.7: permitrootlogin yes");
     }
 
@@ -127,13 +128,13 @@ final class RootLoginTest {
     @Test
     void yesWithoutPasswordAuthenticationIsKeyOnly() {
         on(node().says("permitrootlogin", "yes").line(MAIN, 33, "PermitRootLogin yes"))
-                .failsAs(Severity.MEDIUM, "root may log in with a key from anywhere");
+                .failsAs(Severity.MEDIUM, "root can log in with a key from any address");
     }
 
     @Test
     void keyboardInteractiveWithPamCountsAsPassword() {
         on(node().says("permitrootlogin", "yes").says("kbdinteractiveauthentication", "yes"))
-                .failsAs(Severity.HIGH, "root may log in with a password");
+                .failsAs(Severity.HIGH, "root can log in with a password");
     }
 
     @Test
@@ -141,19 +142,19 @@ final class RootLoginTest {
         on(node().says("permitrootlogin", "yes")
                         .says("kbdinteractiveauthentication", "yes")
                         .says("usepam", "no"))
-                .failsAs(Severity.MEDIUM, "root may log in with a key");
+                .failsAs(Severity.MEDIUM, "root can log in with a key");
     }
 
     @Test
     void passwordCombinedWithKeyIsNotPasswordLogin() {
         on(installed().says("authenticationmethods", "publickey,password"))
-                .failsAs(Severity.MEDIUM, "root may log in with a key");
+                .failsAs(Severity.MEDIUM, "root can log in with a key");
     }
 
     @Test
     void passwordOnlyAlternativeIsPasswordLogin() {
         on(installed().says("authenticationmethods", "publickey password"))
-                .failsAs(Severity.HIGH, "root may log in with a password");
+                .failsAs(Severity.HIGH, "root can log in with a password");
     }
 
     @Test
@@ -166,7 +167,7 @@ final class RootLoginTest {
                         .end(DROP_IN + "99-hardening.conf")
                         .line(MAIN, 33, "PermitRootLogin yes")
                         .end(MAIN))
-                .fails("PermitRootLogin prohibit-password, /etc/ssh/sshd_config.d/50-cloud-init.conf:1");
+                .fails("PermitRootLogin prohibit-password is set in /etc/ssh/sshd_config.d/50-cloud-init.conf:1");
     }
 
     @Test
@@ -175,7 +176,7 @@ final class RootLoginTest {
         on(node().says("permitrootlogin", "yes")
                         .line(MAIN, 3, "PermitRootLogin yes")
                         .end(MAIN))
-                .fails("the Include of sshd_config.d is missing, so drop-ins have no effect");
+                .fails("the Include of sshd_config.d is missing, so drop-in files have no effect");
     }
 
     @Test
@@ -186,13 +187,14 @@ final class RootLoginTest {
                         .line(DROP_IN + "00-a.conf", 1, "PermitRootLogin no")
                         .end(DROP_IN + "00-a.conf")
                         .end(MAIN))
-                .fails("the Include in line 90 comes later, so drop-ins cannot override it");
+                .fails("the Include on line 90 comes later, so drop-in files cannot override it");
     }
 
     @Test
     void defaultValueIsReportedAsDefault() {
         on(node().says("permitrootlogin", "without-password"))
-                .fails("PermitRootLogin without-password is sshd's default or a start option: no file sets it");
+                .fails(
+                        "no file sets PermitRootLogin, so the value without-password is the default or a command-line option");
     }
 
     @Test
@@ -208,7 +210,7 @@ final class RootLoginTest {
                         .end(MAIN))
                 .failsAs(
                         Severity.HIGH,
-                        "root can log in with a password from 10.9.0.1 (listed in a Match block): PermitRootLogin yes, /etc/ssh/sshd_config.d/50-office.conf:2 (under Match Address 10.9.0.0/16)");
+                        "root can log in with a password from 10.9.0.1 (listed in a Match block): PermitRootLogin yes is set in /etc/ssh/sshd_config.d/50-office.conf:2 (under Match Address 10.9.0.0/16)");
     }
 
     @Test
@@ -220,7 +222,7 @@ final class RootLoginTest {
                         .line(MAIN, 33, "PermitRootLogin prohibit-password")
                         .end(MAIN)
                         .matched("10.9.0.1"))
-                .fails("PermitRootLogin prohibit-password, /etc/ssh/sshd_config:33; no drop-in");
+                .fails("PermitRootLogin prohibit-password is set in /etc/ssh/sshd_config:33; no drop-in");
     }
 
     @Test
@@ -232,7 +234,7 @@ final class RootLoginTest {
                         .line(MAIN, 40, "Match User backup")
                         .line(MAIN, 41, "    PermitRootLogin yes")
                         .end(MAIN))
-                .fails("PermitRootLogin yes, /etc/ssh/sshd_config:33; no drop-in overrides it");
+                .fails("PermitRootLogin yes is set in /etc/ssh/sshd_config:33; no drop-in file overrides it");
     }
 
     // ------------------------------------------------------------------ blocked members
@@ -240,14 +242,15 @@ final class RootLoginTest {
     @Test
     void memberThatBlocksPeersFails() {
         on(node().clustered().line(MAIN, 5, "PermitRootLogin no").end(MAIN))
-                .fails("root cannot log in from the cluster member 10.0.0.12: migration, replication and shells")
+                .fails(
+                        "root cannot log in from cluster member 10.0.0.12, which breaks migration, replication and shells")
                 .offers(DROP_IN + "00-holdfast-root-login.conf", PEERS_ONLY);
     }
 
     @Test
     void forcedCommandsOnlyBlocksPeers() {
         on(node().clustered().says("root", SshdNode.PEER, "permitrootlogin", "forced-commands-only"))
-                .fails("root cannot log in from the cluster member 10.0.0.12");
+                .fails("root cannot log in from cluster member 10.0.0.12");
     }
 
     @Test
@@ -261,28 +264,28 @@ final class RootLoginTest {
     void allowUsersWithRootFromPeersPasses() {
         on(node().clustered().says("permitrootlogin", "without-password").says("allowusers", "ops root@10.0.0.0/24"))
                 .under("sshd: { root_login: prohibit-password }")
-                .passes("cluster members reach each other");
+                .passes("cluster members are allowed to log in");
     }
 
     @Test
     void denyUsersRootBlocksPeers() {
         on(node().clustered().says("permitrootlogin", "without-password").says("denyusers", "root"))
                 .under("sshd: { root_login: prohibit-password }")
-                .fails("root cannot log in from the cluster member");
+                .fails("root cannot log in from cluster member");
     }
 
     @Test
     void disabledPubkeyAuthenticationBlocksPeers() {
         on(node().clustered().says("permitrootlogin", "without-password").says("pubkeyauthentication", "no"))
                 .under("sshd: { root_login: prohibit-password }")
-                .fails("PubkeyAuthentication is no");
+                .fails("PubkeyAuthentication is disabled");
     }
 
     // ------------------------------------------------------------------ unknown
 
     @Test
     void undeterminedPeersAreUnknown() {
-        on(node().peersUnknown()).cannotTell("the addresses of the other cluster members are not known");
+        on(node().peersUnknown()).cannotTell("the addresses of the other cluster members are unknown");
     }
 
     @Test
@@ -301,13 +304,13 @@ final class RootLoginTest {
         on(node().changedSecondsAfterStart(600).listenerReadSecondsAfterStart(700))
                 .passes();
         on(node().changedSecondsAfterStart(600).listenerReadSecondsAfterStart(500))
-                .cannotTell("was changed 100 s after sshd last read its files");
+                .cannotTell("was changed 100 s after sshd last loaded its configuration");
     }
 
     @Test
     void reloadThatFailedValidationDoesNotCount() {
         on(node().changedSecondsAfterStart(600).refusedToReloadSecondsAfterStart(700))
-                .cannotTell("was changed 600 s after sshd last read its files");
+                .cannotTell("was changed 600 s after sshd last loaded its configuration");
     }
 
     @Test
@@ -315,9 +318,9 @@ final class RootLoginTest {
         on(node().says("permitrootlogin", "yes")
                         .says("passwordauthentication", "yes")
                         .changedSecondsAfterStart(600))
-                .cannotTell("once it reads them: root may log in with a password");
+                .cannotTell("after a reload: root can log in with a password");
         on(node().clustered().changedSecondsAfterStart(600))
-                .cannotTell("once it reads them: root cannot log in from the cluster member");
+                .cannotTell("after a reload: root cannot log in from cluster member");
     }
 
     @Test
@@ -351,8 +354,8 @@ final class RootLoginTest {
 
     @Test
     void missingSettingIsUnknown() {
-        on(node().silentAbout("permitrootlogin")).cannotTell("says nothing of permitrootlogin");
-        on(node().silentAbout("pubkeyauthentication")).cannotTell("says nothing of pubkeyauthentication");
+        on(node().silentAbout("permitrootlogin")).cannotTell("sshd -T did not report permitrootlogin");
+        on(node().silentAbout("pubkeyauthentication")).cannotTell("sshd -T did not report pubkeyauthentication");
     }
 
     @Test
@@ -395,7 +398,7 @@ final class RootLoginTest {
                         .end(MAIN))
                 .mendedBy(steps -> {
                     assertThat(steps.changes()).anyMatch(Change.EditFile.class::isInstance);
-                    assertThat(steps.notes()).anyMatch(note -> note.contains("every other file"));
+                    assertThat(steps.notes()).anyMatch(note -> note.contains("all other files"));
                 });
     }
 
@@ -417,7 +420,7 @@ final class RootLoginTest {
                         .line(DROP_IN + "00-corporate.conf", 4, "PermitRootLogin yes")
                         .end(DROP_IN + "00-corporate.conf")
                         .end(MAIN))
-                .refusesToMend("in /etc/ssh/sshd_config.d/00-corporate.conf:4 is read before anything");
+                .refusesToMend("in /etc/ssh/sshd_config.d/00-corporate.conf:4 is read before holdfast's");
     }
 
     @Test
@@ -432,7 +435,7 @@ final class RootLoginTest {
     void laterMatchBlockIsNotOverriddenByWeakerPolicy() {
         on(office())
                 .under("sshd: { root_login: prohibit-password }")
-                .refusesToMend("stands in the block 'Match Address 10.9.0.0/16'");
+                .refusesToMend("is in the block 'Match Address 10.9.0.0/16'");
     }
 
     private static SshdNode office() {
@@ -448,7 +451,7 @@ final class RootLoginTest {
 
     @Test
     void rootDoesNotLockItselfOut() {
-        by("root", true, installed()).refusesToMend("this run logs in as root from " + SshdNode.CLIENT);
+        by("root", true, installed()).refusesToMend("holdfast logged in as root from " + SshdNode.CLIENT);
     }
 
     @Test
@@ -463,20 +466,20 @@ final class RootLoginTest {
     void rootPasswordLoginCannotDisablePasswords() {
         by("root", false, installed())
                 .under("sshd: { root_login: prohibit-password }")
-                .refusesToMend("logs in as root with a password");
+                .refusesToMend("logged in as root with a password");
     }
 
     @Test
     void fixIsRefusedIfPeersAreUnknown() {
         on(installed().clustered().peersUnknown())
-                .refusesToMend("the addresses of the other cluster members are not known");
+                .refusesToMend("the addresses of the other cluster members are unknown");
     }
 
     @Test
     void policyThatWouldBreakClusterIsRefused() {
         on(installed().clustered())
                 .under("sshd: { root_login_from_peers: no }")
-                .refusesToMend("the policy shuts root out between cluster members");
+                .refusesToMend("the policy disables root login between cluster members");
     }
 
     @Test

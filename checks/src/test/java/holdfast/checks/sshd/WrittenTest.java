@@ -15,6 +15,6 @@ final class WrittenTest {
                 Written.parse("f\t1\tMatch User *" + name + "b\n" + "f\t2\tPermitRootLogin yes\n".repeat(100));
         Sshd.Caller caller = new Sshd.Caller(name, "192.0.2.1", "", Sshd.Kind.MATCH, Map.of(), List.of());
         assertThatThrownBy(() -> written.winner("permitrootlogin", "yes", caller))
-                .hasMessageContaining("longer than is looked through");
+                .hasMessageContaining("too long to evaluate");
     }
 }

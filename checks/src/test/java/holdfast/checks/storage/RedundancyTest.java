@@ -112,7 +112,7 @@ final class RedundancyTest {
     void degradedArrayIsReportedWithDiskCount() {
         with("md", MD.replace("sdb1[1] sda1[0]\n", "sda1[0]\n").replace("[2/2] [UU]", "[2/1] [U_]"))
                 .judged()
-                .failsAs(Severity.HIGH, "the array md0 (raid1) has 1 of 2 disks")
+                .failsAs(Severity.HIGH, "RAID array md0 (raid1) has only 1 of 2 disks")
                 .advising("mdadm --detail /dev/md0");
     }
 
@@ -134,7 +134,7 @@ final class RedundancyTest {
     void inactiveArrayFails() {
         with("md", "md0 : inactive sda1[0](S)\n      1046528 blocks super 1.2\n")
                 .judged()
-                .fails("the array md0 is inactive");
+                .fails("RAID array md0 is inactive");
     }
 
     @ParameterizedTest
@@ -142,7 +142,7 @@ final class RedundancyTest {
     void poolThatIsNotOnlineFails(String word, Severity severity) {
         with("zfs", "rpool " + word)
                 .judged()
-                .failsAs(severity, "the pool rpool is " + word)
+                .failsAs(severity, "ZFS pool rpool is " + word)
                 .advising("zpool status rpool");
     }
 
@@ -173,7 +173,7 @@ final class RedundancyTest {
     @Test
     void fullPoolFails() {
         full = "rpool\t41\ntank\t98";
-        judged().failsAs(Severity.HIGH, "the pool tank is 98 % full");
+        judged().failsAs(Severity.HIGH, "ZFS pool tank is 98% full");
     }
 
     @Test
@@ -186,24 +186,24 @@ final class RedundancyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"8, expects to fail soon", "24, expects to fail soon", "16, expects to fail soon"})
+    @CsvSource({"8, will fail soon", "24, will fail soon", "16, will fail soon"})
     void predictedDiskFailureFails(int status, String because) {
         disks = "sda 0\nsdb " + status;
-        judged().failsAs(Severity.HIGH, "the disk sdb " + because);
+        judged().failsAs(Severity.HIGH, "SMART predicts that disk sdb " + because);
     }
 
     @Test
     void thinPoolWithFullDataOrMetadataFails() {
         with("volumes", VOLUMES.replace("1072553/", "2050000/"))
                 .judged()
-                .failsAs(Severity.HIGH, "the thin pool pve-data has 92 % of its data in use");
+                .failsAs(Severity.HIGH, "thin pool pve-data has used 92% of its data space");
         with("volumes", VOLUMES.replace("1612/", "72000/"))
                 .judged()
-                .failsAs(Severity.CRITICAL, "99 % of its metadata in use");
+                .failsAs(Severity.CRITICAL, "99% of its metadata space");
         with("volumes", VOLUMES.replace(" rw ", " out_of_data_space "))
                 .judged()
-                .failsAs(Severity.CRITICAL, "accepts no new data");
-        with("volumes", "pve-data-tpool: 0 285212672 thin-pool Fail").judged().fails("accepts no new data");
+                .failsAs(Severity.CRITICAL, "no longer accepts writes");
+        with("volumes", "pve-data-tpool: 0 285212672 thin-pool Fail").judged().fails("no longer accepts writes");
     }
 
     @ParameterizedTest
@@ -211,22 +211,22 @@ final class RedundancyTest {
     void fullFileSystemFails(String old, String percent, Severity severity) {
         with("space", SPACE.replace(old + "%", percent + "%"))
                 .judged()
-                .failsAs(severity, "/ is %s %% full".formatted(percent));
+                .failsAs(severity, "/ is %s%% full".formatted(percent));
     }
 
     // ------------------------------------------------------------------ unknown
 
     @Test
     void unreadableDisksAreUnknown() {
-        bench(new Redundancy(), source().silent("storage.disks", "it took too long"))
-                .cannotTell("could not be read: it took too long");
+        bench(new Redundancy(), source().silent("storage.disks", "the command timed out"))
+                .cannotTell("could not be read: the command timed out");
     }
 
     // The following inputs are based on md.c, dm-raid.c, dm-raid1.c and zpool_main.c. They are not recordings.
 
     @ParameterizedTest
     @CsvSource({
-        "active raid5, broken raid5, CRITICAL, the array md1 (raid5) has failed",
+        "active raid5, broken raid5, CRITICAL, RAID array md1 (raid5) has failed",
         "sdb1[1], sdd1[2](F) sdb1[1], MEDIUM, md0 (raid1) has a failed disk",
         "active raid1, active (read-only) raid1, MEDIUM, is read-only"
     })
@@ -305,7 +305,7 @@ final class RedundancyTest {
 
     @Test
     void fullStorageFailsAndInactiveStorageIsUnknown() {
-        with("storages", "nas usage 1000 999").judged().failsAs(Severity.HIGH, "the storage nas is 99 % full");
+        with("storages", "nas usage 1000 999").judged().failsAs(Severity.HIGH, "storage nas is 99% full");
         with("storages", "tank inactive").judged().cannotTell("may be inactive: tank");
     }
 

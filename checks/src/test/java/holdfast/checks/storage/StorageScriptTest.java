@@ -33,9 +33,9 @@ final class StorageScriptTest {
         Files.createSymbolicLink(root.resolve("etc/pve/local"), Path.of("nodes/pve1"));
 
         CheckBench.bench(new Redundancy(), node.read(StorageState.PROBE).silent("storage.disks", "not run"))
-                .fails("/images is 100 % full")
-                .showing("the storage nas is 100 % full")
-                .showing("the storage pbs is 95 % full")
+                .fails("/images is 100% full")
+                .showing("storage nas is 100% full")
+                .showing("storage pbs is 95% full")
                 .notShowing("thick")
                 .notShowing("other");
 

@@ -13,12 +13,12 @@ final class SkewTest {
 
     @Test
     void synchronizedMembersPass() {
-        bench(new Skew(), at(10, 5), at(-20, 5), at(0, 2)).passes("3 members agree to 30 ms (±10 ms)");
+        bench(new Skew(), at(10, 5), at(-20, 5), at(0, 2)).passes("3 members agree to within 30 ms (±10 ms)");
     }
 
     @Test
     void controllerClockDoesNotMatter() {
-        bench(new Skew(), at(3_600_000, 5), at(3_600_010, 5)).passes("agree to 10 ms");
+        bench(new Skew(), at(3_600_000, 5), at(3_600_010, 5)).passes("agree to within 10 ms");
     }
 
     @Test
@@ -27,7 +27,7 @@ final class SkewTest {
                 .fails(
                         "the clocks of pve1 and pve2 are 700 ms apart (measured to ±20 ms), which exceeds the limit of 500 ms")
                 .showing("pve2: +700 ms ± 10 ms relative to this machine")
-                .advising("never step a running member")
+                .advising("never step the clock of a running member")
                 .isTheSameAfter(at(0, 10), at(900, 20), at(100, 5))
                 .differsAfter(at(0, 10), at(100, 10), at(700, 5));
     }
@@ -42,12 +42,13 @@ final class SkewTest {
 
     @Test
     void excessWithinUncertaintyIsUnknown() {
-        bench(new Skew(), at(0, 100), at(550, 100)).cannotTell("the measurement is only good to ±200 ms");
+        bench(new Skew(), at(0, 100), at(550, 100)).cannotTell("limits the accuracy to ±200 ms");
     }
 
     @Test
     void highLatencyIsUnknown() {
-        bench(new Skew(), at(0, 300), at(20, 300)).cannotTell("too slow to measure 500 ms: ±600 ms");
+        bench(new Skew(), at(0, 300), at(20, 300))
+                .cannotTell("too high to measure a clock skew of 500 ms: the accuracy is ±600 ms");
     }
 
     @Test
@@ -62,7 +63,7 @@ final class SkewTest {
 
     @Test
     void impreciseMemberPreventsPass() {
-        bench(new Skew(), at(0, 1), at(5, 600), at(10, 1)).cannotTell("too slow to measure 500 ms");
+        bench(new Skew(), at(0, 1), at(5, 600), at(10, 1)).cannotTell("too high to measure a clock skew of 500 ms");
     }
 
     @Test
@@ -90,6 +91,6 @@ final class SkewTest {
 
     @Test
     void clocksAreNeverStepped() {
-        bench(new Skew(), at(0, 10), at(700, 10)).refusesToMend("without a step");
+        bench(new Skew(), at(0, 10), at(700, 10)).refusesToMend("requires a time step");
     }
 }

@@ -71,14 +71,14 @@ final class SynchronizedTest {
     @Test
     void chronyWithSelectedSourcePasses() {
         on(chrony(TRACKING, SOURCES))
-                .passes("chrony follows 172.17.0.2, 0.0 ms off")
+                .passes("chrony is synchronized to 172.17.0.2, with an offset of 0.0 ms")
                 .neverPassesUnread();
     }
 
     @Test
     void offsetFailsOnlyAbovePolicyLimit() {
         String offset = TRACKING.replace("0.000000607", "-0.0995");
-        on(chrony(offset, SOURCES)).passes("99.5 ms off");
+        on(chrony(offset, SOURCES)).passes("an offset of 99.5 ms");
         on(chrony(offset, SOURCES))
                 .under("time: { max_offset_ms: 99 }")
                 .fails("the clock is 99.5 ms off from 172.17.0.2, which exceeds the limit of 99 ms");
@@ -144,10 +144,9 @@ final class SynchronizedTest {
     void manuallyStartedDaemonIsDetected() {
         String strays = section("strays", "chronyd (process 4711)");
         on(chrony(TRACKING, SOURCES).replace(section("strays", ""), strays))
-                .fails(
-                        "chronyd (process 4711) is running outside its systemd service beside chrony: both pull at the same clock")
-                .refusesToMend("whoever started chronyd (process 4711)");
-        on(node(Set.of()).replace(section("strays", ""), strays)).fails("is gone after the next boot");
+                .fails("chronyd (process 4711) is running outside its systemd service and conflicts with chrony")
+                .refusesToMend("chronyd (process 4711) may have been started intentionally");
+        on(node(Set.of()).replace(section("strays", ""), strays)).fails("will not start at the next boot");
     }
 
     @Test
@@ -159,7 +158,7 @@ final class SynchronizedTest {
 
     @Test
     void noDaemonFails() {
-        on(node(Set.of())).fails("no time daemon runs").advising("systemctl enable --now chrony");
+        on(node(Set.of())).fails("no time daemon is running").advising("systemctl enable --now chrony");
     }
 
     @Test
@@ -189,7 +188,7 @@ final class SynchronizedTest {
                         Set.of("systemd-timesyncd"),
                         section("timesyncd", TIMESYNC),
                         section("timesyncd-last", Long.toString(NOW - 2000))))
-                .passes("systemd-timesyncd follows 192.0.2.1; it does not tell its offset")
+                .passes("systemd-timesyncd is synchronized to 192.0.2.1, and does not report its offset")
                 .neverPassesUnread();
     }
 
@@ -201,7 +200,7 @@ final class SynchronizedTest {
                         section("timesyncd-last", Long.toString(NOW - 7200))))
                 .fails("the last synchronization with 192.0.2.1 was 120 minutes ago");
         on(node(Set.of("systemd-timesyncd"), section("timesyncd", TIMESYNC)))
-                .fails("has not synchronised since it started");
+                .fails("has not synchronized since it started");
     }
 
     @Test
@@ -236,7 +235,7 @@ final class SynchronizedTest {
     @Test
     void ntpsecWithSelectedPeerPasses() {
         on(node(Set.of("ntpsec"), section("ntp-rv", NTP_VARIABLES), section("ntp-peers", NTP_PEERS)))
-                .passes("ntpsec follows 192.0.2.1, 2.3 ms off")
+                .passes("ntpsec is synchronized to 192.0.2.1, with an offset of 2.3 ms")
                 .neverPassesUnread();
     }
 
@@ -284,7 +283,7 @@ final class SynchronizedTest {
     @Test
     void synchronizedOpenntpdPasses() {
         on(node(Set.of("openntpd"), section("openntpd", "4/4 peers valid, clock synced, stratum 3\n")))
-                .passes("openntpd follows its peers")
+                .passes("openntpd is synchronized to its peers")
                 .neverPassesUnread();
     }
 
@@ -300,7 +299,7 @@ final class SynchronizedTest {
         on(node(
                         Set.of("openntpd"),
                         section("openntpd", "4/4 peers valid, clock synced, stratum 3, clock offset is -843.2ms")))
-                .fails("the clock is 843.2 ms from its peers");
+                .fails("the clock is 843.2 ms off from its peers");
     }
 
     // ------------------------------------------------------------------ unknown
@@ -379,14 +378,14 @@ final class SynchronizedTest {
 
     @Test
     void runningChronyIsNotFixedWithoutPolicyServers() {
-        on(chrony(NOT_SYNCHRONISED, "")).refusesToMend("the policy names no others");
+        on(chrony(NOT_SYNCHRONISED, "")).refusesToMend("the policy lists no others");
     }
 
     @Test
     void fixIsRefusedIfSourceDirectoryIsNotIncluded() {
         on(chrony(NOT_SYNCHRONISED, "").replace("sourcedir /etc/chrony/sources.d", "sourcedir /etc/chrony/sources"))
                 .under(TWO_SERVERS)
-                .refusesToMend("chrony's configuration does not read /etc/chrony/sources.d");
+                .refusesToMend("the chrony configuration does not include /etc/chrony/sources.d");
     }
 
     @Test
@@ -461,7 +460,7 @@ final class SynchronizedTest {
                 .mendedBy(steps -> {
                     assertThat(steps.changes()).hasSize(2).contains(WRITTEN.get(0));
                     Change.Run run = onlyRun(steps);
-                    assertThat(run.purpose()).isEqualTo("install chrony in the place of systemd-timesyncd");
+                    assertThat(run.purpose()).isEqualTo("install chrony, replacing systemd-timesyncd");
                     assertThat(run.command())
                             .contains("--force-confold -y --no-install-recommends --no-upgrade install chrony")
                             .contains("DEBIAN_FRONTEND=noninteractive")
@@ -484,7 +483,7 @@ final class SynchronizedTest {
                 .mendedBy(steps -> {
                     assertThat(onlyRun(steps).undo()).endsWith(" -y purge chrony");
                     assertThat(steps.notes())
-                            .anySatisfy(note -> assertThat(note).contains("Debian's pool"));
+                            .anySatisfy(note -> assertThat(note).contains("Debian's NTP pool"));
                 });
         on(without("chrony config-files", List.of(unit("chrony", "masked", "inactive", "masked"))))
                 .mendedBy(steps -> assertThat(onlyRun(steps).undo()).endsWith(" -y remove chrony"));
