@@ -127,7 +127,7 @@ final class AccessFailuresTest {
         line("pveproxy", "authentication failure: no such token 'ticket' for user 'ci@pve'");
         line("pveproxy", "authentication failure: 401 permission denied - invalid PVE ticket");
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
-            assertThat(authFailures(cluster)).contains("at most 1 failed logins");
+            assertThat(authFailures(cluster)).contains("at most 1 failed login ");
 
             line("sshd", "Failed password for hunter2 at 203.0.113.9");
             assertThat(authFailures(cluster))
