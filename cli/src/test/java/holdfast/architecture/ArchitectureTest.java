@@ -303,7 +303,7 @@ final class ArchitectureTest {
     @ArchTest
     static void the_list_of_packages_in_the_docs_is_whole(JavaClasses all) throws IOException {
         String page = Files.readString(Path.of("../docs/architecture.md"));
-        String list = page.substring(page.indexOf("## Packages"), page.indexOf("## The way of the data"));
+        String list = page.substring(page.indexOf("## Packages"), page.indexOf("## Scan"));
         assertThat(list.lines()
                         .filter(line -> line.startsWith("    "))
                         .map(line -> line.strip().split(" ", 2)[0]))
