@@ -3,7 +3,7 @@
 PermitRootLogin ${rootLogin}
 <#if peers?has_content>
 # Proxmox VE requires root logins between cluster members for migration, replication and shells.
-# This Match block applies only to the end of this file.
+# This Match block does not affect other files.
 Match Address <#list peers as peer>${peer}<#sep>,</#list>
     PermitRootLogin ${rootLoginFromPeers}
 </#if>

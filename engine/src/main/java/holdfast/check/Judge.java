@@ -110,7 +110,9 @@ public final class Judge {
             return judgement.verdict();
         } catch (RuntimeException | StackOverflowError e) {
             // A node's output can overflow the stack in a regular expression. That must affect only this check.
-            return Verdict.unknown("failed to evaluate the collected data: %s", e);
+            return Verdict.unknown(
+                    "failed to evaluate the collected data: %s",
+                    e instanceof IllegalArgumentException && e.getMessage() != null ? e.getMessage() : e);
         }
     }
 }

@@ -251,7 +251,7 @@ if [ -s "$S/reload" ] && { [ -e "$S/activated" ] || grep -q '^@restored' "$S/res
     if ! timeout 120 /bin/sh "$S/reload" </dev/null 9>&-; then
         if [ -e "$S/activated" ] || ! same_boot; then
             bad=$((bad + 1))
-            echo "@failed-to-reload $(tr '\n' ';' <"$S/reload")"
+            echo "@failed-to-reload services, which you can retry with: sh $S/reload"
         else
             echo "@note services could not be reloaded after the rollback; this run had not reloaded them"
         fi

@@ -5,6 +5,7 @@ import holdfast.ansible.Vault;
 import holdfast.problem.Problems;
 import holdfast.problem.Where;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.yaml.Confusables;
 import holdfast.yaml.Json;
 import holdfast.yaml.TextFile;
@@ -87,8 +88,8 @@ final class InventoryFiles {
             unrelated.forEach((file, why) -> problems.add(
                     Where.in(file.toString()), "not an inventory: " + why + "; this directory contains no inventory"));
         } else if (!any && unrelated.size() > 1) {
-            draft.notices.add("no inventory found in %s: skipped %d files"
-                    .formatted(Clean.line(directory.toString()), unrelated.size()));
+            draft.notices.add("no inventory found in %s: skipped %s"
+                    .formatted(Clean.line(directory.toString()), Plural.count(unrelated.size(), "file")));
         } else {
             unrelated.forEach((file, why) -> draft.notices.add("skipped %s, which is not an inventory: %s"
                     .formatted(Clean.line(file.toString()), Clean.line(why, 300))));

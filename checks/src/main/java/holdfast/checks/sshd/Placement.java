@@ -45,7 +45,7 @@ final class Placement {
                 return Optional.of(Remedy.refused(
                         "%s %s in %s is read before holdfast's drop-in file, and sshd uses the first value"
                                 .formatted(
-                                        winner.get().keyword(),
+                                        Written.spelled(winner.get().keyword()),
                                         winner.get().value(),
                                         winner.get().place()),
                         "remove that line from %s, or rename the file so that it sorts after %s"

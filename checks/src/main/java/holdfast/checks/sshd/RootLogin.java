@@ -228,7 +228,11 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                         .filter(line -> policy.sshd().rootLogin() != holdfast.policy.RootLogin.NO)
                         .map(line -> Remedy.refused(
                                 "%s %s in %s is in the block 'Match %s', which a drop-in file does not override"
-                                        .formatted(line.keyword(), line.value(), line.place(), line.match()),
+                                        .formatted(
+                                                Written.spelled(line.keyword()),
+                                                line.value(),
+                                                line.place(),
+                                                line.match()),
                                 "edit that line manually")))
                 .orElseGet(() -> {
                     Remedy.Steps steps = Placement.steps(

@@ -192,7 +192,7 @@ record Written(String main, List<Line> lines, Optional<Line> include, List<Line>
     }
 
     /** The spelling of sshd_config(5). */
-    private static String spelled(String keyword) {
+    static String spelled(String keyword) {
         return Sshd.KEYWORDS.stream()
                 .filter(keyword::equalsIgnoreCase)
                 .findFirst()

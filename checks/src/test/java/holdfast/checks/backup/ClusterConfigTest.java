@@ -195,7 +195,7 @@ final class ClusterConfigTest {
                 .under(NAMED)
                 .fails("backups are stored in /mnt/usb, but the policy requires " + ELSEWHERE);
         CheckBench copied = Node.copied("/mnt/usb", Duration.ofHours(3)).bench();
-        copied.under("backup: { to: /mnt/usb, keep: 30 }").fails("14 backups are retained, but the policy requires 30");
+        copied.under("backup: { to: /mnt/usb, keep: 30 }").fails("the number of retained backups is 14, but the policy requires 30");
         copied.under("backup: { to: /mnt/usb, recipients: [%s] }".formatted("A".repeat(40)))
                 .fails("backups are not encrypted");
     }

@@ -24,7 +24,7 @@ final class RootLoginTest {
             # Written by holdfast for the check sshd.root-login.
             PermitRootLogin no
             # Proxmox VE requires root logins between cluster members for migration, replication and shells.
-            # This Match block applies only to the end of this file.
+            # This Match block does not affect other files.
             Match Address 10.0.0.12
                 PermitRootLogin prohibit-password
             """;

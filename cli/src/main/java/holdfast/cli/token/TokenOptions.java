@@ -26,6 +26,7 @@ import holdfast.probe.Reading;
 import holdfast.result.Run;
 import holdfast.session.Sessions;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import holdfast.token.TokenException;
 import holdfast.token.TokenOperator;
 import java.nio.file.Path;
@@ -298,9 +299,8 @@ final class TokenOptions {
         if (text != null || allowed.equals(wanted)) {
             return expiry(text, limit, now);
         }
-        notices.accept(
-                "the default lifetime of %d days was shortened to max-lifetime=%d from token-policy in datacenter.cfg"
-                        .formatted(limit, policy.maxLifetime()));
+        notices.accept("the default lifetime of %s was shortened to max-lifetime=%d from token-policy in datacenter.cfg"
+                .formatted(Plural.count(limit, "day"), policy.maxLifetime()));
         return now.plus(allowed).getEpochSecond();
     }
 

@@ -89,8 +89,9 @@ final class TokenView {
                 AccessView.clean("secret %s; %s"
                         .formatted(
                                 row.secretSince()
-                                        .map(day -> "from %s (%d days old)"
-                                                .formatted(day, ChronoUnit.DAYS.between(day, today)))
+                                        .map(day -> "from %s (%s old)"
+                                                .formatted(
+                                                        day, Plural.count(ChronoUnit.DAYS.between(day, today), "day")))
                                         .orElse("of unknown age"),
                                 use(row))));
         if (row.token().separated()) {
