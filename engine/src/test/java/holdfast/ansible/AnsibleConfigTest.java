@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** ansible.cfg is found where Ansible finds it, and says the same. */
+/** ansible.cfg is located and parsed as Ansible does it. */
 final class AnsibleConfigTest {
 
     @TempDir
@@ -35,7 +35,7 @@ final class AnsibleConfigTest {
 
     private Optional<Path> found(Path here, Path home) {
         return AnsibleConfig.find(here, home, name -> Optional.ofNullable(environment.get(name)), notices::add)
-                // Whatever this machine has.
+                // Ignore the system-wide file of this machine.
                 .filter(path -> path.startsWith(dir));
     }
 
@@ -53,7 +53,7 @@ final class AnsibleConfigTest {
     }
 
     @Test
-    void theNullDeviceIsNoConfigurationAtAll() throws IOException {
+    void nullDeviceDisablesConfiguration() throws IOException {
         Files.writeString(dir.resolve("ansible.cfg"), "");
         environment.put("ANSIBLE_CONFIG", "/dev/null");
 
@@ -62,7 +62,7 @@ final class AnsibleConfigTest {
     }
 
     @Test
-    void aLoginThatIsNoneIsRefusedWhereItStands() {
+    void invalidUserNameIsRejectedWithItsSource() {
         String rule =
                 "remote_user must be a user name (letters, digits, \".\", \"_\", \"-\", \"@\" and \"+\", not starting with \"-\"), not \"o\\x1b[2Jps\"";
         assertThatThrownBy(() -> read("[defaults]\nremote_user = o\u001b[2Jps\n"))
@@ -72,7 +72,7 @@ final class AnsibleConfigTest {
     }
 
     @Test
-    void whatWouldLeaveHostKeysUncheckedIsNamed() throws IOException {
+    void disabledHostKeyCheckingIsReported() throws IOException {
         assertThat(read("[defaults]\nhost_key_checking = True\n").uncheckedHostKeys())
                 .isEmpty();
         assertThat(read("[defaults]\nhost_key_checking = False\n").uncheckedHostKeys())
@@ -85,7 +85,7 @@ final class AnsibleConfigTest {
     }
 
     @Test
-    void theVariableThenTheDirectoryThenTheHomeCounts() throws IOException {
+    void searchOrderIsVariableThenDirectoryThenHome() throws IOException {
         Path here = Files.createDirectory(dir.resolve("here"));
         Path home = Files.createDirectory(dir.resolve("home"));
         assertThat(found(here, home)).isEmpty();
@@ -102,17 +102,17 @@ final class AnsibleConfigTest {
     }
 
     @Test
-    void aDirectoryThatAnybodyMayWriteToIsPassedOver() throws IOException {
+    void worldWritableDirectoryIsSkipped() throws IOException {
         Path here = Files.createDirectory(dir.resolve("here"));
         Files.writeString(here.resolve("ansible.cfg"), "");
         Files.setPosixFilePermissions(here, PosixFilePermissions.fromString("rwxrwxrwx"));
 
         assertThat(found(here, dir)).isEmpty();
-        assertThat(notices).singleElement().asString().contains("anybody may write to this directory");
+        assertThat(notices).singleElement().asString().contains("its directory is world-writable");
     }
 
     @Test
-    void itSaysWhoLogsInAndHow() throws IOException {
+    void loginSettingsAreRead() throws IOException {
         AnsibleConfig config = read("""
             # a comment
             [defaults]
@@ -139,13 +139,13 @@ final class AnsibleConfigTest {
     }
 
     @Test
-    void aPortThatIsNoneIsTold() {
+    void invalidPortIsReported() {
         assertThatThrownBy(() -> read("[defaults]\nremote_port = ssh\n"))
                 .hasMessageEndingWith("ansible.cfg: remote_port must be a number from 1 to 65535, not \"ssh\"");
     }
 
     @Test
-    void aVariableOutranksTheFileAndIsRelativeToTheWorkingDirectory() throws IOException {
+    void variableOverridesFileAndIsRelativeToWorkingDirectory() throws IOException {
         environment.putAll(
                 Map.of("ANSIBLE_REMOTE_USER", "eve", "ANSIBLE_INVENTORY", "fleet.yml", "ANSIBLE_BECOME", "no"));
 
@@ -157,7 +157,7 @@ final class AnsibleConfigTest {
     }
 
     @Test
-    void indentedKeysAreSettingsAndOnlyDeeperLinesContinueThem() throws IOException {
+    void indentedKeysAreSettingsAndDeeperLinesContinueThem() throws IOException {
         AnsibleConfig config = read("[defaults]\n  forks = 10\n  inventory = /a,\n    /b\n  remote_user = ops\n");
 
         assertThat(config.inventory()).containsExactly("/a", "/b");
@@ -165,14 +165,14 @@ final class AnsibleConfigTest {
     }
 
     @Test
-    void sectionsThatExistInheritFromDefault() throws IOException {
+    void existingSectionsInheritFromDefault() throws IOException {
         assertThat(read("[DEFAULT]\nremote_user = ops\n[defaults]\n").remoteUser())
                 .contains("ops");
         assertThat(read("[DEFAULT]\nremote_user = ops\n").remoteUser()).isEmpty();
     }
 
     @Test
-    void ignoredFilesOfAnInventoryDirectoryAreNotRead() throws IOException {
+    void ignoredFilesInInventoryDirectoryAreNotRead() throws IOException {
         Path hosts = Files.createDirectory(dir.resolve("hosts"));
         Files.writeString(hosts.resolve("live"), "pve1\n");
         Files.writeString(hosts.resolve("retired-2025"), "old1\n");
@@ -203,7 +203,7 @@ final class AnsibleConfigTest {
     }
 
     @Test
-    void passwordsOfALabelCountTooAndWhatIsNoSettingIsTold() throws IOException {
+    void vaultIdentitiesAreReadAndInvalidLineIsReported() throws IOException {
         AnsibleConfig config = read(
                 "[defaults]\nvault_identity_list = lab@lab.pw, prod@~/prod.pw, x@prompt\nvault_password_file=.v\n");
 
@@ -216,7 +216,7 @@ final class AnsibleConfigTest {
 
     @Test
     @Tag("ansible")
-    void ansibleReadsTheSame() throws IOException, InterruptedException {
+    void parsingMatchesAnsible() throws IOException, InterruptedException {
         Random random = new Random(20261218);
         List<String> texts = new ArrayList<>();
         List<String> paths = new ArrayList<>();
@@ -236,7 +236,7 @@ final class AnsibleConfigTest {
                     name -> name.equals("HOME") ? Optional.of(dir.toString()) : Optional.empty(),
                     new Problems());
             String what = texts.get(i) + "\nAnsible: " + expected;
-            // A name that nobody can log in with is told here, and fails with Ansible later.
+            // An invalid user name is reported here; Ansible only fails on it later.
             assertThat(config.remoteUser())
                     .as(what)
                     .isEqualTo(text(expected, "user").filter(Names::isLogin));

@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Asks Ansible's own code, by a script of the test resources, many questions in one start of Python. */
+/** Runs many queries against Ansible's own code in one Python process, using a script from the test resources. */
 public final class AnsibleJudge {
 
     private AnsibleJudge() {}
 
     /**
-     * Runs a script with the Python that the command ansible runs with.
+     * Runs a script with the Python interpreter that the ansible command uses.
      *
-     * @param directory the script's home, which holds no configuration of Ansible's
-     * @param script a resource; it gets the questions by standard input
-     * @return an answer for each question
+     * @param directory the script's home directory, which contains no Ansible configuration
+     * @param script a resource that reads the queries from standard input
+     * @return one result per query
      */
     public static List<String> ask(
             Path directory, String script, List<String> questions, Map<String, String> environment)

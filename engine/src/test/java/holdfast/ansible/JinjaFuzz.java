@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Any template becomes text of the length that was allowed, or is refused. */
+/** Any template either evaluates to text within the length limit or is rejected. */
 public final class JinjaFuzz {
 
     private static final int LIMIT = 10_000;
@@ -23,9 +23,9 @@ public final class JinjaFuzz {
                             name -> VARIABLES.getOrDefault(name, Jinja.undefined(name)),
                             name -> Optional.of("value").filter(value1 -> name.equals("FLEET_USER")))
                     .evaluate(text, LIMIT);
-            Fuzzing.require(value.length() <= LIMIT + text.length(), "a text is not longer than it may be");
+            Fuzzing.require(value.length() <= LIMIT + text.length(), "the output is within the length limit");
         } catch (NotOpened e) {
-            Fuzzing.require(e.getMessage() != null, "it is told why");
+            Fuzzing.require(e.getMessage() != null, "a rejection has a reason");
         }
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Templates become the text that Ansible would make of them, or nothing at all. */
+/** Templates evaluate to the same text as in Ansible, or are rejected. */
 final class JinjaTest {
 
     private static final Map<String, String> ENVIRONMENT = Map.of("FLEET_USER", "Ops", "FLEET_EMPTY", "");
@@ -66,7 +66,7 @@ final class JinjaTest {
                 "{{ (gone | d(nothing)) | d('x', boolean=True) }}; x",
                 "no template {x}; no template {x}",
             })
-    void whatNeedsOnlyVariablesAndTheEnvironmentIsEvaluated(String template, String text) throws NotOpened {
+    void variablesAndEnvironmentLookupsAreEvaluated(String template, String text) throws NotOpened {
         assertThat(evaluate(template)).isEqualTo(text);
     }
 
@@ -93,23 +93,23 @@ final class JinjaTest {
                 "{{ range(9) }}; is a template that only Ansible can evaluate",
                 "{{ 'open }}; is a template that only Ansible can evaluate",
             })
-    void everythingElseIsRefusedWithAReason(String template, String why) {
+    void unsupportedTemplateIsRejectedWithReason(String template, String why) {
         assertThatThrownBy(() -> evaluate(template))
                 .isInstanceOf(NotOpened.class)
                 .hasMessageStartingWith(why);
     }
 
     @Test
-    void endlessNestingIsRefused() {
+    void excessiveNestingIsRejected() {
         assertThatThrownBy(() -> evaluate("{{ " + "(".repeat(100_000) + "user }}"))
                 .isInstanceOf(NotOpened.class)
                 .hasMessageContaining("nested too deeply");
     }
 
-    /** Ansible's own templar judges generated templates. */
+    /** Compares generated templates with Ansible's own templar. */
     @Test
     @Tag("ansible")
-    void theTextIsWhatAnsibleMakesOfIt(@TempDir Path dir) throws IOException, InterruptedException {
+    void outputMatchesAnsible(@TempDir Path dir) throws IOException, InterruptedException {
         JsonMapper mapper = new JsonMapper();
         Random random = new Random(20261218);
         List<String> templates =

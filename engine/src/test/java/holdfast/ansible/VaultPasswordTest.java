@@ -13,14 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A vault's password comes out of a file or a program, and a program that gives none holds nobody up. */
+/** A vault password comes from a file or a script, and a script that returns none does not block the run. */
 final class VaultPasswordTest {
 
     @TempDir
     private Path directory;
 
     @Test
-    void itIsAFilesTextOrWhatAProgramPrints() throws IOException, NotOpened {
+    void passwordIsFileContentOrScriptOutput() throws IOException, NotOpened {
         Path file = Files.writeString(directory.resolve("password"), "correct horse\n");
 
         assertThat(VaultPassword.read(file).reveal()).isEqualTo("correct horse");
@@ -30,12 +30,12 @@ final class VaultPasswordTest {
 
     @ParameterizedTest
     @CsvSource({
-        "echo secret; exit 3, ended with exit status 3",
+        "echo secret; exit 3, failed with exit status 3",
         "exit 0, provided an empty password",
         "exec sleep 60, did not return a password within 1 s",
         "exec yes, 'printed more than 65536 bytes, which is too long for a password'"
     })
-    void aProgramThatGivesNoneIsToldByItsReason(String script, String why) throws IOException {
+    void scriptWithoutPasswordIsReportedWithReason(String script, String why) throws IOException {
         Path program = program(script);
         Duration limit = Duration.ofSeconds(script.contains("sleep") ? 1 : 60);
 
@@ -44,9 +44,9 @@ final class VaultPasswordTest {
                 .hasMessage(why);
     }
 
-    /** Such as an agent that was started on the way. It ends when the test's directory does. */
+    /** For example, an agent that the script started. It exits when the test directory is deleted. */
     @Test
-    void whatAProgramLeavesInTheBackgroundHoldsNobodyUp() throws IOException, NotOpened {
+    void backgroundProcessOfScriptDoesNotBlock() throws IOException, NotOpened {
         Path program = program("echo secret\nwhile [ -e \"$0\" ]; do sleep 0.2; done &\nsleep 0.5");
 
         assertThat(VaultPassword.read(program, "default", Duration.ofSeconds(20))

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What ansible-vault has encrypted is opened with its password, and with no other. */
+/** Data encrypted by ansible-vault can be decrypted with the correct password only. */
 final class VaultTest {
 
-    /** Made by {@code ansible-vault encrypt_string}, indented as it stands in YAML. */
+    /** Created by {@code ansible-vault encrypt_string}, indented as in YAML. */
     private static final String SEALED = """
         $ANSIBLE_VAULT;1.1;AES256
                   63333938353037376430396636343936363837333530363834326666323165626336356461383338
@@ -31,7 +31,7 @@ final class VaultTest {
         """;
 
     @Test
-    void theRightPasswordOpensIt() throws NotOpened {
+    void correctPasswordDecrypts() throws NotOpened {
         Vault vault = new Vault(List.of(secret("wrong"), secret("correct horse")));
 
         assertThat(vault.open(SEALED).reveal()).isEqualTo("192.0.2.77");
@@ -39,14 +39,14 @@ final class VaultTest {
     }
 
     @Test
-    void withoutItNothingIsOpenedAndTheReasonSaysWhatToDo() {
+    void missingOrWrongPasswordIsReported() {
         assertThatThrownBy(() -> new Vault(List.of()).open(SEALED))
                 .hasMessage("is encrypted with ansible-vault: specify the password file with --vault-password-file");
         assertThatThrownBy(() -> new Vault(List.of(secret("wrong"))).open(SEALED))
-                .hasMessage("is encrypted with ansible-vault, and not with this password");
+                .hasMessage("cannot be decrypted: incorrect vault password");
         assertThatThrownBy(
                         () -> new Vault(List.of(secret("wrong"))).open(SEALED.replace("1.1;AES256", "1.2;AES256;prod")))
-                .hasMessageEndingWith("not with this password (its label is prod)");
+                .hasMessageEndingWith("incorrect vault password (vault ID prod)");
     }
 
     @ParameterizedTest
@@ -59,22 +59,22 @@ final class VaultTest {
                 "$ANSIBLE_VAULT;1.0;AES 3031 | is encrypted with the unsupported cipher AES: re-encrypt it with ansible-vault rekey",
                 "hunter2 | is marked as encrypted but has no valid ansible-vault header",
             })
-    void whatIsDamagedIsToldWithoutItsText(String sealed, String why) {
+    void corruptDataIsReportedWithoutItsContent(String sealed, String why) {
         assertThatThrownBy(() -> new Vault(List.of(secret("x"))).open(sealed))
                 .isInstanceOf(NotOpened.class)
                 .hasMessage(why);
     }
 
     @Test
-    void aChangedCiphertextIsNotOpened() {
+    void modifiedCiphertextIsRejected() {
         assertThatThrownBy(() -> new Vault(List.of(secret("correct horse"))).open(SEALED.replace("3330", "3331")))
                 .isInstanceOf(NotOpened.class)
-                .hasMessageContaining("not with this password");
+                .hasMessageContaining("incorrect vault password");
     }
 
     @Test
     @Tag("ansible")
-    void everythingThatAnsibleEncryptsIsOpened(@TempDir Path dir) throws IOException, InterruptedException, NotOpened {
+    void everythingAnsibleEncryptsIsDecrypted(@TempDir Path dir) throws IOException, InterruptedException, NotOpened {
         JsonMapper mapper = new JsonMapper();
         Random random = new Random(20261218);
         List<Map<String, String>> cases = new ArrayList<>();

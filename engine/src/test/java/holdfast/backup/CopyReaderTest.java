@@ -24,7 +24,7 @@ final class CopyReaderTest {
     }
 
     @Test
-    void aWholeCopyTellsWhatItHoldsAndNoSecret() throws NoCopyException {
+    void intactBackupIsSummarizedWithoutSecrets() throws NoCopyException {
         ConfigCopy copy = read(new SomeCopy().bytes());
         assertThat(copy)
                 .isEqualTo(new ConfigCopy(
@@ -44,7 +44,7 @@ final class CopyReaderTest {
     }
 
     @Test
-    void whatWasChangedLostOrAddedIsTold() throws NoCopyException {
+    void modifiedMissingAndAddedFilesAreReported() throws NoCopyException {
         SomeCopy copy = new SomeCopy();
         String manifest = copy.manifest();
         copy.file("pve/user.cfg", "user:eve@pam:1:0:::::\n");
@@ -60,7 +60,7 @@ final class CopyReaderTest {
     }
 
     @Test
-    void aDatabaseWithoutFilesIsNoCopyOfACluster() throws NoCopyException {
+    void emptyDatabaseIsReported() throws NoCopyException {
         SomeCopy copy = SomeCopy.of(Map.of());
         assertThat(read(copy.file("pve/user.cfg", "user:root@pam:1:0:::::\n").bytes())
                         .faults())
@@ -68,31 +68,31 @@ final class CopyReaderTest {
     }
 
     @Test
-    void aDatabaseThatIsDamagedIsToldThoughItsDigestIsRight() throws NoCopyException {
+    void corruptDatabaseIsReportedDespiteMatchingDigest() throws NoCopyException {
         SomeCopy copy = new SomeCopy();
         byte[] database = copy.files.getOrDefault("config.db", new byte[0]);
         Arrays.fill(database, 4200, Math.min(database.length, 8000), (byte) 7);
         assertThat(read(copy.bytes()).faults()).anyMatch(fault -> fault.startsWith("config.db"));
         assertThat(read(copy.file("config.db", "nonsense").bytes()).faults())
-                .anyMatch(fault -> fault.startsWith("config.db does not open"));
+                .anyMatch(fault -> fault.startsWith("cannot open config.db: "));
     }
 
-    /** A node that was installed today has no user.cfg yet. */
+    /** A newly installed node has no user.cfg yet. */
     @Test
-    void aFreshNodesCopyIsWhole() throws NoCopyException {
+    void backupOfFreshNodeIsIntact() throws NoCopyException {
         assertThat(read(SomeCopy.of(Map.of("datacenter.cfg", "keyboard: de\n")).bytes())
                         .faults())
                 .isEmpty();
     }
 
     @Test
-    void whatIsNoCopyIsRefusedByCause() {
+    void invalidBackupIsRejectedWithReason() {
         assertThatThrownBy(() -> read(new byte[0])).isInstanceOf(NoCopyException.class);
         assertThatThrownBy(() -> read("PK\u0003\u0004".getBytes(StandardCharsets.ISO_8859_1)))
-                .hasMessageContaining("does not open as a tar archive");
+                .hasMessageContaining("not a valid tar.gz archive");
         assertThatThrownBy(() -> read(new SomeCopy().bytes("holdfast.backup/2\n\n")))
-                .hasMessageContaining("a newer holdfast made it (holdfast.backup/2)");
-        assertThatThrownBy(() -> read(new SomeCopy().bytes("hello\n"))).hasMessageContaining("not made by holdfast");
+                .hasMessageContaining("created by a newer holdfast (holdfast.backup/2)");
+        assertThatThrownBy(() -> read(new SomeCopy().bytes("hello\n"))).hasMessageContaining("not a holdfast backup");
     }
 
     private static String content(byte[] file) {
@@ -103,15 +103,15 @@ final class CopyReaderTest {
         }
     }
 
-    /** Cut anywhere, or with any bytes changed: it says so, and nothing worse happens. */
+    /** Truncation or corruption at any position is reported and causes no other failure. */
     @Test
-    void aDamagedFileNeverCountsAsWhole() {
+    void corruptFileIsNeverIntact() {
         byte[] whole = new SomeCopy().bytes();
         Random random = new Random(19);
         for (int i = 0; i < 60; i++) {
             byte[] damaged = i % 2 == 0 ? Arrays.copyOf(whole, random.nextInt(whole.length)) : whole.clone();
             if (i % 2 == 1) {
-                // Behind gzip's header, whose time and name say nothing.
+                // Skip the gzip header, whose time and name are irrelevant.
                 damaged[10 + random.nextInt(whole.length - 10)] ^= (byte) (1 + random.nextInt(255));
             }
             if (content(damaged).equals(content(whole))) {

@@ -18,7 +18,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorOutputStream;
 
-/** A copy of a small cluster's configuration, as a node's timer makes it. */
+/** A configuration backup of a small cluster, as the timer on a node creates it. */
 public final class SomeCopy {
 
     final Map<String, byte[]> files = new LinkedHashMap<>();
@@ -39,7 +39,7 @@ public final class SomeCopy {
         file("host/etc/hosts", "127.0.0.1 localhost\n");
     }
 
-    /** With these files below {@code /etc/pve}. */
+    /** Returns a backup with these files under {@code /etc/pve}. */
     static SomeCopy of(Map<String, String> cluster) {
         return new SomeCopy(cluster);
     }
@@ -54,7 +54,7 @@ public final class SomeCopy {
         return this;
     }
 
-    /** The table as pmxcfs makes it (pve-cluster, src/pmxcfs/database.c). */
+    /** Builds the table as pmxcfs creates it (pve-cluster, src/pmxcfs/database.c). */
     private static byte[] database(Map<String, String> files) {
         try {
             Path file = Files.createTempFile("config", ".db");

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a person is told to do is what the fix would do. */
+/** The manual advice matches what the fix would do. */
 final class RemedyTest {
 
     private record NoValues() {}
@@ -33,20 +33,20 @@ final class RemedyTest {
     }
 
     @Test
-    void commandsStopAtTheFirstThatFailsInTheOrderOfTheFix() {
+    void commandsAreChainedInFixOrder() {
         assertThat(Remedy.steps(RELOAD, run("a || b"), VALID, FILE).advice())
                 .containsExactly("x -t && { a || b; } && systemctl reload x");
     }
 
     @Test
-    void validationFollowsTheEditThatItValidates() {
+    void validationFollowsItsEdit() {
         assertThat(Remedy.steps(RELOAD, VALID, new Change.EditFile("/etc/live", new Shout(), true))
                         .advice())
                 .containsExactly("in /etc/live: write it in capitals", "x -t && systemctl reload x");
     }
 
     @Test
-    void aPersonTypesWhatNeedsNoGuards() {
+    void manualCommandOmitsGuards() {
         assertThat(Remedy.steps(run("has token x || pveum …").byHand("pveum …")).advice())
                 .containsExactly("pveum …");
     }
@@ -58,16 +58,16 @@ final class RemedyTest {
     }
 
     @Test
-    void aRefusalTellsWhatComesFirstAndThenTheSameSteps() {
+    void refusalListsPrerequisiteBeforeSteps() {
         Remedy.Steps steps = Remedy.steps(FILE, VALID, RELOAD).needing(Remedy.Need.BREAK_GLASS);
-        Remedy refused = Remedy.refused("it would lock this run out", "log in as somebody else")
+        Remedy refused = Remedy.refused("it would lock this run out", "log in as another user")
                 .then(steps);
 
         assertThat(refused.written()).contains(FILE);
         assertThat(refused.advice())
                 .containsExactly(
-                        "log in as somebody else",
-                        "or by hand: make sure that another user can log in with a key and become root",
+                        "log in as another user",
+                        "or manually: make sure that another user can log in with a key and become root",
                         "x -t && systemctl reload x");
     }
 }

@@ -18,13 +18,13 @@ final class ServiceUnitTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "ntpsec", "ntpsec.service; reboot", "$(id).service", "-q.service", "a\n.service"})
-    void whatIsNoServicesNameBecomesNoCommand(String id) {
+    void invalidUnitNameIsRejected(String id) {
         assertThatThrownBy(() -> new ServiceUnit(id, "loaded", "active", "enabled", true))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void aTimerIsStartedLikeAService() {
+    void timerIsStartedLikeService() {
         assertThat(new ServiceUnit("ntp.timer", "loaded", "inactive", "disabled", false).start(Duration.ofSeconds(9)))
                 .isEqualTo(new Change.Run(
                         "systemctl enable -q ntp.timer && systemctl start ntp.timer",
@@ -36,7 +36,7 @@ final class ServiceUnitTest {
     }
 
     @Test
-    void whatIsStoppedComesBackAsItWas() {
+    void undoOfStopRestoresPreviousState() {
         Duration limit = Duration.ofSeconds(9);
         assertThat(found("active", "enabled", true).stop(limit))
                 .isEqualTo(new Change.Run(
@@ -54,7 +54,7 @@ final class ServiceUnitTest {
     }
 
     @Test
-    void aUnitOnItsWayIsNeitherHereNorThere() {
+    void activatingOrDeactivatingUnitIsChanging() {
         assertThat(found("activating", "enabled", true).isChanging()).isTrue();
         assertThat(found("deactivating", "enabled", true).isChanging()).isTrue();
         assertThat(found("active", "enabled", true).isChanging()).isFalse();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 final class JudgeTest {
 
-    /** Its pattern goes one deeper with each character that the node says. */
+    /** A check whose regex recurses once per character of the node's output. */
     private static final class Deep implements Check.OfNode<String> {
         @Override
         public Probe<String> probe(Policy policy) {
@@ -29,7 +29,7 @@ final class JudgeTest {
     }
 
     @Test
-    void soIsOneThatCannotBeParsed() {
+    void stackOverflowWhileParsingIsUnknown() {
         Probe<Boolean> probe = Probe.command(
                 "deep", "true", Duration.ofSeconds(1), output -> output.stdout().matches("(?:a|b)*"));
         assertThat(probe.read(new FakeSource().answers("deep", "ab".repeat(1_000_000))))
@@ -44,7 +44,7 @@ final class JudgeTest {
     }
 
     @Test
-    void anAnswerThatIsTooDeepIsUnknown() {
+    void stackOverflowWhileEvaluatingIsUnknown() {
         assertThat(judged("abba")).isEqualTo(Verdict.pass("it ends"));
         assertThat(judged("ab".repeat(1_000_000))).isInstanceOf(Verdict.Unknown.class);
     }
@@ -86,7 +86,7 @@ final class JudgeTest {
     }
 
     @Test
-    void unrecognizedInputTurnsAPassIntoUnknownWithEvidence() {
+    void unrecognizedInputTurnsPassIntoUnknownWithEvidence() {
         assertThat(lines("up")).isEqualTo(Verdict.pass("up"));
         assertThat(lines("up\nsideways\nodd"))
                 .isEqualTo(

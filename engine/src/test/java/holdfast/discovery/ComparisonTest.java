@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Inventories and clusters that differ in every way that was thought of. */
+/** Differences between an inventory and its clusters. */
 class ComparisonTest {
 
     private static final Standing NOT_ASKED = new NotAsked();
@@ -31,7 +31,7 @@ class ComparisonTest {
         return new Candidate(name, List.of(address), List.of("all", group), standing);
     }
 
-    /** A member of a cluster that lists some {@code NAME=ADDRESS}. */
+    /** Returns a cluster member that lists the given {@code NAME=ADDRESS} entries. */
     private static Standing in(String cluster, String node, long version, String... members) {
         Map<String, List<String>> listed = new LinkedHashMap<>();
         for (String member : members) {
@@ -56,7 +56,7 @@ class ComparisonTest {
     }
 
     @Test
-    void whatIsTheSameDoesNotDiffer() {
+    void matchingInventoryHasNoDifferences() {
         String[] all = {"pve1=192.0.2.1", "pve2=192.0.2.2"};
         Comparison found = compare(
                 host("one.example.com", "192.0.2.1", "lab", in("lab", "pve1", 2, all)),
@@ -66,7 +66,7 @@ class ComparisonTest {
     }
 
     @Test
-    void aMemberThatNoHostIsIsMissing() {
+    void memberWithoutHostIsMissing() {
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 2, "pve1=192.0.2.1", "pve2=192.0.2.2", "pve3")));
         assertThat(missing(found)).containsExactly("pve2", "pve3");
@@ -77,7 +77,7 @@ class ComparisonTest {
     }
 
     @Test
-    void aHostThatWasNotReadCorrespondsByNameOrAddress() {
+    void unreadHostMatchesByNameOrAddress() {
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 2, "pve1", "PVE2", "pve3=2001:db8::3", "pve4")),
                 host("pve2.example.com", "pve2.example.com", "lab", NOT_ASKED),
@@ -89,7 +89,7 @@ class ComparisonTest {
     }
 
     @Test
-    void aHostThatSaidToBeSomebodyElseDoesNotCorrespondByItsName() {
+    void hostThatReportsAnotherNodeNameDoesNotMatchByName() {
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 2, "pve1", "pve2")),
                 host("pve2", "192.0.2.2", "lab", in("lab", "pve1", 2, "pve1", "pve2")));
@@ -97,7 +97,7 @@ class ComparisonTest {
     }
 
     @Test
-    void twoClustersWithTheSameNamesAreKeptApart() {
+    void clustersWithSameNamesAreKeptApart() {
         Standing one =
                 new Inside("a", "lab", Optional.of("a"), "pve1", 2, Map.of("pve1", List.of(), "pve2", List.of()));
         Standing two =
@@ -109,12 +109,12 @@ class ComparisonTest {
         assertThat(found.missing())
                 .singleElement()
                 .satisfies(member -> assertThat(member.clusterId())
-                        .as("the silent pve2 is in the group of b")
+                        .as("the unreachable pve2 is in the group of b")
                         .contains("a"));
     }
 
     @Test
-    void aSilentHostThatNoClusterListsIsTold() {
+    void unreachableHostThatNoClusterListsIsReported() {
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 2, "pve1")),
                 host("old", "192.0.2.9", "lab", SILENT),
@@ -124,7 +124,7 @@ class ComparisonTest {
     }
 
     @Test
-    void whereAHostsGroupIsMixedNothingIsExpectedOfIt() {
+    void hostInMixedGroupIsNotReported() {
         Comparison found = compare(
                 host("a1", "192.0.2.1", "dc", in("a", "a1", 1, "a1")),
                 host("b1", "192.0.2.2", "dc", in("b", "b1", 1, "b1")),
@@ -134,7 +134,7 @@ class ComparisonTest {
     }
 
     @Test
-    void aLonelyOneAmongMembersIsTold() {
+    void standaloneHostInClusterGroupIsReported() {
         String[] all = {"pve1", "pve2"};
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 2, all)),
@@ -146,17 +146,17 @@ class ComparisonTest {
     }
 
     @Test
-    void aMemberThatWasReinstalledIsTold() {
+    void reinstalledMemberIsReported() {
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "x", in("lab", "pve1", 2, "pve1", "pve2=192.0.2.2")),
                 host("pve2", "192.0.2.2", "y", ALONE));
         assertThat(strangers(found)).containsExactly("pve2 standalone");
-        assertThat(found.strangers().get(0).message()).contains("lists a member at its address");
+        assertThat(found.strangers().get(0).message()).contains("lists a member with its address");
         assertThat(missing(found)).isEmpty();
     }
 
     @Test
-    void aMemberOfAnotherClusterInTheGroupIsTold() {
+    void memberOfAnotherClusterInGroupIsReported() {
         String[] all = {"pve1", "pve2"};
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 2, all)),
@@ -170,7 +170,7 @@ class ComparisonTest {
     }
 
     @Test
-    void aRemovedNodeThatDoesNotKnowItIsTold() {
+    void removedNodeWithStaleConfigurationIsReported() {
         String[] now = {"pve1", "pve2"};
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 4, now)),
@@ -184,11 +184,11 @@ class ComparisonTest {
                                 Reason.REMOVED,
                                 "lab",
                                 "the host considers itself node pve3 of cluster lab, but pve1, pve2 do not list it: it was removed and still uses its old configuration, or it missed a configuration change"));
-        assertThat(missing(found)).as("its old list counts no more").isEmpty();
+        assertThat(missing(found)).as("its outdated member list is ignored").isEmpty();
     }
 
     @Test
-    void removedNodesThatListEachOtherAreToldByTheNewerConfiguration() {
+    void newerConfigurationIdentifiesRemovedNodes() {
         String[] old = {"pve1", "pve2", "pve3"};
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 6, "pve1")),
@@ -198,7 +198,7 @@ class ComparisonTest {
     }
 
     @Test
-    void aMemberThatIsJustBeingAddedIsNoStranger() {
+    void joiningMemberIsNotReported() {
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 3, "pve1", "pve2", "pve3")),
                 host("pve2", "192.0.2.2", "lab", in("lab", "pve2", 2, "pve1", "pve2")),
@@ -207,7 +207,7 @@ class ComparisonTest {
     }
 
     @Test
-    void oneLiarCannotTalkTheOthersOutOfTheirCluster() {
+    void oneFalseMemberListCannotOverruleOthers() {
         String[] all = {"pve1", "pve2", "pve3", "liar"};
         String[] many = IntStream.range(0, 20_000).mapToObj(i -> "x" + i).toArray(String[]::new);
         Comparison found = compare(
@@ -220,7 +220,7 @@ class ComparisonTest {
     }
 
     @Test
-    void aLargeFleetIsCompared() {
+    void largeFleetIsCompared() {
         List<Candidate> fleet = new ArrayList<>();
         for (int cluster = 0; cluster < 500; cluster++) {
             String prefix = "c" + cluster + "n";

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files that a discovery writes. */
+/** The files that discovery writes. */
 class DiscoveredTest {
 
     private static final Instant NOW = Instant.parse("2026-11-22T06:13:19.5Z");
@@ -70,7 +70,7 @@ class DiscoveredTest {
     }
 
     @Test
-    void theInventoryIsReadBackAsItWasMeant() throws IOException {
+    void inventoryRoundTrips() throws IOException {
         Inventory loaded = load(three().inventory(NOW, "1.0", true, Optional.of("x.known_hosts")));
         assertThat(loaded.groups()).containsKey("prod_west");
         assertThat(loaded.hosts()).extracting(Host::name).containsExactly("pve1", "pve2", "pve3");
@@ -85,7 +85,7 @@ class DiscoveredTest {
     }
 
     @Test
-    void theWholeText() {
+    void inventoryHasExpectedText() {
         assertThat(three().inventory(NOW, "1.0", false, Optional.empty()))
                 .isEqualTo("""
                 # The cluster prod-west as pve1 knows it: 3 members.
@@ -118,19 +118,17 @@ class DiscoveredTest {
     }
 
     @Test
-    void onlyVerifiedKeysAreInForce() {
+    void onlyVerifiedKeysAreTrusted() {
         String text = three().knownHosts(NOW, "1.0");
         assertThat(KnownKeys.of(text).keysOf("192.0.2.11")).containsExactly(RSA);
         assertThat(KnownKeys.of(text).keysOf("fd00::12")).isEmpty();
         assertThat(KnownKeys.of(text).keysOf("[192.0.2.13]:2222")).isEmpty();
-        assertThat(text)
-                .contains("# pve2 presents a key that it should not have")
-                .contains("# [192.0.2.13]:2222 ssh-rsa ");
+        assertThat(text).contains("# pve2 presented an unexpected host key").contains("# [192.0.2.13]:2222 ssh-rsa ");
         assertThat(three().keyLines()).hasSize(1);
     }
 
     @Test
-    void theExitCodeIsTheContracts() {
+    void exitCodeReflectsKeyChecks() {
         Discovered.Member right = member("pve1", "192.0.2.11", 22, check(KeyCheck.State.VERIFIED));
         Discovered.Member wrong = member("pve2", "192.0.2.12", 22, check(KeyCheck.State.MISMATCH));
         Discovered.Member mute = member("pve3", "192.0.2.13", 22, check(KeyCheck.State.UNANSWERED));
@@ -151,7 +149,7 @@ class DiscoveredTest {
         "'{{ x }}', ___x___",
         "'', cluster"
     })
-    void aGroupsNameIsWhatAnsibleTakes(String cluster, String group) throws IOException {
+    void groupNameIsValidForAnsible(String cluster, String group) throws IOException {
         Discovered found = cluster(cluster, member("pve1", "192.0.2.11", 22, check(KeyCheck.State.VERIFIED)));
         assertThat(found.group()).isEqualTo(group);
         assertThat(load(found.inventory(NOW, "1.0", false, Optional.empty())).groups())
@@ -160,7 +158,7 @@ class DiscoveredTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"no", "123", "0x1F", "1e3", "Null", "y", "007", "on"})
-    void aNameThatYamlTakesForSomethingElseStaysAName(String name) throws IOException {
+    void nameThatLooksLikeAnotherYamlTypeIsQuoted(String name) throws IOException {
         Discovered found = cluster("lab", member(name, "192.0.2.11", 22, check(KeyCheck.State.VERIFIED)));
         String text = found.inventory(NOW, "1.0", false, Optional.empty());
         assertThat(text).contains("'" + name + "':");
@@ -168,7 +166,7 @@ class DiscoveredTest {
     }
 
     @Test
-    void nothingThatANodeSaidEndsAComment() throws IOException {
+    void nodeOutputCannotEscapeComment() throws IOException {
         String evil = "x\n  evil: {}\r\u2028\u0085\u001b[2J";
         Discovered found =
                 cluster(evil, member("pve1", "192.0.2.11", 22, check(KeyCheck.State.UNANSWERED, evil), "10.0.0.1"));
@@ -179,7 +177,7 @@ class DiscoveredTest {
     }
 
     @Test
-    void aNodeAloneHasItsVariablesForItself() throws IOException {
+    void standaloneNodeHasHostVariables() throws IOException {
         Discovered found = new Discovered(
                 new Roster("pve1", Optional.empty(), Optional.empty(), List.of(), List.of()),
                 "192.0.2.11:2222",

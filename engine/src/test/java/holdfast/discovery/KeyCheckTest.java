@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Which keys are believed, and why not. */
+/** Which host keys are trusted, and why others are not. */
 class KeyCheckTest {
 
     private static final HostKey RSA = key("ssh-rsa", 1);
@@ -28,7 +28,7 @@ class KeyCheckTest {
     }
 
     @Test
-    void whatTheClusterKnowsAndTheNodePresentsIsVerified() {
+    void keyThatMatchesClusterIsVerified() {
         KeyCheck check = KeyCheck.of(member(List.of(RSA), List.of()), presents(RSA, NEW));
         assertThat(check.state()).isEqualTo(KeyCheck.State.VERIFIED);
         assertThat(check.keys()).containsExactly(RSA);
@@ -40,7 +40,7 @@ class KeyCheckTest {
     }
 
     @Test
-    void anotherKeyThanTheClusterKnowsIsAMismatch() {
+    void keyThatDiffersFromClusterIsMismatch() {
         KeyCheck check = KeyCheck.of(member(List.of(RSA), List.of()), presents(OTHER, NEW));
         assertThat(check.state()).isEqualTo(KeyCheck.State.MISMATCH);
         assertThat(check.keys()).isEmpty();
@@ -51,7 +51,7 @@ class KeyCheckTest {
     }
 
     @Test
-    void oneWrongKeySpoilsTheRightOnes() {
+    void oneWrongKeyInvalidatesAllKeys() {
         Presented both = new Presented(
                 "x", Map.of("ssh-rsa", new Presented.Shown(OTHER, NEW), "ssh-ed25519", new Presented.Shown(ED, NEW)));
         KeyCheck check = KeyCheck.of(member(List.of(RSA), List.of(ED)), both);
@@ -60,7 +60,7 @@ class KeyCheckTest {
     }
 
     @Test
-    void theUsersOwnKnownHostsMayForbidWhatTheClusterKnows() {
+    void localKnownHostsOverridesCluster() {
         KeyCheck check = KeyCheck.of(
                 member(List.of(RSA), List.of()),
                 presents(RSA, new Presented.Refused("host key changed for 192.0.2.12")));
@@ -69,19 +69,19 @@ class KeyCheckTest {
     }
 
     @Test
-    void aKeyThatIsOnlyPresentedIsNotVerified() {
+    void keyWithoutReferenceIsUnverified() {
         KeyCheck check = KeyCheck.of(member(List.of(), List.of()), presents(ED, NEW));
         assertThat(check.state()).isEqualTo(KeyCheck.State.UNVERIFIED);
         assertThat(check.keys()).isEmpty();
-        assertThat(check.remarks()).anyMatch(remark -> remark.contains("nobody vouches for"));
+        assertThat(check.remarks()).anyMatch(remark -> remark.contains("no trusted key to compare it with"));
         assertThat(KeyCheck.of(member(List.of(), List.of()), presents(ED, new Presented.Known()))
                         .state())
-                .as("the user's own known_hosts vouches")
+                .as("the key is in the user's known_hosts")
                 .isEqualTo(KeyCheck.State.VERIFIED);
     }
 
     @Test
-    void aNodeWithoutAKeyOfTheKnownTypeCannotBeCompared() {
+    void nodeWithoutKeyOfKnownTypeIsUnverified() {
         KeyCheck check = KeyCheck.of(
                 member(List.of(RSA), List.of()),
                 new Presented("x", Map.of("ssh-rsa", new Presented.Absent("ssh-ed25519"))));
@@ -90,25 +90,25 @@ class KeyCheckTest {
     }
 
     @Test
-    void theFirstMembersOwnFilesVouchForItsOtherKeys() {
+    void keyFilesOfFirstMemberVerifyItsOtherKeys() {
         Presented both = new Presented(
                 "x", Map.of("ssh-rsa", new Presented.Shown(RSA, NEW), "ssh-ed25519", new Presented.Shown(ED, NEW)));
         assertThat(KeyCheck.of(member(List.of(RSA), List.of(RSA, ED)), both).keys())
                 .containsExactlyInAnyOrder(RSA, ED);
         KeyCheck swapped = KeyCheck.of(member(List.of(RSA), List.of(RSA, key("ssh-ed25519", 9))), both);
         assertThat(swapped.state()).isEqualTo(KeyCheck.State.MISMATCH);
-        assertThat(swapped.remarks()).singleElement().asString().contains("its own file in /etc/ssh");
+        assertThat(swapped.remarks()).singleElement().asString().contains("its key file in /etc/ssh");
     }
 
     @Test
-    void onlyWhatCanBeComparedIsAskedFor() {
+    void onlyComparableKeyTypesAreRequested() {
         assertThat(KeyCheck.types(member(List.of(RSA), List.of()))).containsExactly("ssh-rsa");
         assertThat(KeyCheck.types(member(List.of(RSA), List.of(RSA, ED)))).containsExactly("ssh-rsa", "ssh-ed25519");
         assertThat(KeyCheck.types(member(List.of(), List.of()))).hasSize(3);
     }
 
     @Test
-    void aMemberThatDoesNotAnswerKeepsItsUncheckedKey() {
+    void unreachableMemberKeepsUnverifiedKey() {
         KeyCheck check = KeyCheck.unanswered(member(List.of(RSA), List.of()), "no route\u001b[2J to host");
         assertThat(check.state()).isEqualTo(KeyCheck.State.UNANSWERED);
         assertThat(check.keys()).containsExactly(RSA);

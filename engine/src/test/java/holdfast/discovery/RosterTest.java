@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What one member says, put together; hostile words in it reach no file. */
+/** The member list built from one member's output. Malicious values in it never reach a file. */
 @Timeout(60)
 class RosterTest {
 
@@ -50,17 +50,17 @@ class RosterTest {
 
             @Override
             public Reading<ClockOffset> clock() {
-                throw new IllegalStateException("nothing here asks for the clock");
+                throw new IllegalStateException("the clock is not used here");
             }
 
             @Override
             public Instant now() {
-                throw new IllegalStateException("nothing here asks for the time");
+                throw new IllegalStateException("the time is not used here");
             }
 
             @Override
             public LoginUsed login() {
-                throw new IllegalStateException("nothing here asks for the login");
+                throw new IllegalStateException("the login is not used here");
             }
         };
     }
@@ -116,7 +116,7 @@ class RosterTest {
     }
 
     @Test
-    void namesAddressesRingsAndKeysComeTogether() {
+    void namesAddressesRingsAndKeysAreCombined() {
         HostKey rsa = key("ssh-rsa", 1);
         HostKey own = key("ssh-ed25519", 2);
         HostKey old = key("ssh-rsa", 3);
@@ -143,7 +143,7 @@ class RosterTest {
     }
 
     @Test
-    void aHungClusterFileSystemLeavesCorosyncsListAndADoubt() {
+    void hungClusterFileSystemFallsBackToCorosyncWithWarning() {
         conf(node("pve1", "10.0.0.1") + node("pve2", "pve2.example.com"));
         Roster roster = roster();
         assertThat(roster.entries()).extracting(Roster.Entry::name).containsExactly("pve1", "pve2");
@@ -153,7 +153,7 @@ class RosterTest {
     }
 
     @Test
-    void aNodeThatStandsAloneIsItsOnlyEntry() {
+    void standaloneNodeIsOnlyEntry() {
         said.put("cluster.corosync-conf", "#: corosync.conf\n#= 44\n#: nodename\npve1\n\n#= 0\n");
         said.put("cluster.members", "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n");
         keys(section("own", text(key("ssh-ed25519", 1))));
@@ -167,7 +167,7 @@ class RosterTest {
     }
 
     @Test
-    void wordsThatMayNotStandInAFileAreLeftOutAndTold() {
+    void unsafeValuesAreOmittedAndReported() {
         conf(node("pve1", "10.0.0.1") + node("$(reboot)", "10.0.0.2") + node("pve3", "10.0.0.3;id", "$[ 7*7 ]"));
         members("""
                   "pve1": { "id": 1, "online": 1, "ip": "192.0.2.11"},
@@ -185,7 +185,7 @@ class RosterTest {
     }
 
     @Test
-    void aListThatIsTooLongIsNotBelieved() {
+    void oversizedMemberListIsRejected() {
         conf(IntStream.range(0, 5000).mapToObj(i -> node("n" + i, "10.0.0.1")).collect(Collectors.joining()));
         assertThat(read())
                 .isInstanceOfSatisfying(
@@ -194,7 +194,7 @@ class RosterTest {
     }
 
     @Test
-    void aFileOfKeysWithAMillionLinesIsSearched() {
+    void keyFileWithMillionLinesIsSearched() {
         conf(node("pve1", "10.0.0.1") + node("pve2", "10.0.0.2"));
         HostKey wanted = key("ssh-rsa", 7);
         String noise = "x ssh-rsa AAAA\n".repeat(500_000);
@@ -204,7 +204,7 @@ class RosterTest {
     }
 
     @Test
-    void aRevokedKeyIsNotKnown() {
+    void revokedKeyIsIgnored() {
         conf(node("pve1", "10.0.0.1") + node("pve2", "10.0.0.2"));
         HostKey stolen = key("ssh-rsa", 7);
         said.put("cluster.merged-keys", "pve2 " + text(stolen) + "\n@revoked * " + text(stolen) + "\n");
@@ -213,7 +213,7 @@ class RosterTest {
     }
 
     @Test
-    void whateverTheFilesSayNothingBreaks() {
+    void arbitraryFileContentNeverThrows() {
         Property.tries(300).forAll(Gen.text(), Gen.text(), Gen.text(), (one, other, third) -> {
             conf(one);
             members(other);

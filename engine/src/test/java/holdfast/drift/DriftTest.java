@@ -51,7 +51,7 @@ class DriftTest {
         assertThat(between(now, now).remarks()).isEmpty();
     }
 
-    /** Every way from one status to another has a name, or is no difference. */
+    /** Every status transition maps to a kind of difference, or to none. */
     @ParameterizedTest
     @CsvSource(
             nullValues = "none",
@@ -64,7 +64,7 @@ class DriftTest {
                 "WAIVED, PASS, FIXED", "WAIVED, FAIL, FAILING", "WAIVED, SKIP, FIXED", "WAIVED, UNKNOWN, UNTOLD",
                 "WAIVED, WAIVED, none"
             })
-    void everyChangeOfStatusIsTold(Status before, Status after, Difference.Kind expected) {
+    void everyStatusChangeIsReported(Status before, Status after, Difference.Kind expected) {
         Drift drift = between(node("pve1", one(before)), node("pve1", one(after)));
         assertThat(kinds(drift)).isEqualTo(expected == null ? List.of() : List.of(expected));
         drift.differences().forEach(difference -> {
@@ -75,7 +75,7 @@ class DriftTest {
     }
 
     @Test
-    void aFailureThatFailsInAnotherWayHasChanged() {
+    void failureWithDifferentCauseIsChanged() {
         Drift drift = between(
                 node("pve1", finding("sshd.root-login", Severity.HIGH, Status.FAIL, "root may log in with a key")),
                 node(
@@ -90,7 +90,7 @@ class DriftTest {
     }
 
     @Test
-    void whatPassesMayBeSaidInOtherWords() {
+    void differentPassMessageIsNotDrift() {
         assertThat(between(
                                 node("pve1", finding("time.skew", Severity.LOW, Status.PASS, "3 members agree")),
                                 node("pve1", finding("time.skew", Severity.LOW, Status.PASS, "4 members agree")))
@@ -98,20 +98,20 @@ class DriftTest {
                 .isFalse();
     }
 
-    /** One line for a node that is down, not one for each of its checks. */
+    /** One line for an unreachable node, not one per check. */
     @Test
-    void aNodeThatDoesNotAnswerIsToldOnce() {
+    void unreachableNodeIsReportedOnce() {
         NodeResult up = node("pve1", one(Status.PASS), finding("time.skew", Severity.LOW, Status.FAIL, "apart"));
         NodeResult down = silent("pve1", "sshd.root-login", "time.skew");
         assertThat(kinds(between(up, down))).containsExactly(Difference.Kind.LOST);
         assertThat(between(up, down).worse()).isTrue();
         assertThat(kinds(between(down, down))).isEmpty();
-        // What fails when it is back is news: nobody knows since when.
+        // A failure on a node that is reachable again counts as new, because its start is unknown.
         assertThat(kinds(between(down, up))).containsExactly(Difference.Kind.FAILING, Difference.Kind.BACK);
     }
 
     @Test
-    void newAndGoneNodesAndClustersAreTold() {
+    void newAndRemovedNodesAndClustersAreReported() {
         Drift drift = Drift.between(
                 run(0, List.of(node("pve1", one(Status.PASS))), cluster("old", "aa", List.of("pve1"))),
                 run(1, List.of(node("pve2", one(Status.FAIL))), cluster("young", "bb", List.of("pve2"))),
@@ -121,9 +121,9 @@ class DriftTest {
         assertThat(drift.differences().get(0).message()).isEqualTo("1 of its checks fails");
     }
 
-    /** Its name is known by its members alone; that they are silent is told. */
+    /** Only the members know the cluster name, and they are already reported as unreachable. */
     @Test
-    void aClusterThatIsDownIsNeitherGoneNorNewAfterwards() {
+    void unreachableClusterIsNeitherRemovedNorNew() {
         Finding quorum = finding("cluster.quorum", Severity.CRITICAL, Status.PASS, "quorate");
         Run up = run(0, List.of(node("a", one(Status.PASS))), cluster("lab", "aa", List.of("a"), quorum));
         Run down = run(1, List.of(silent("a", "sshd.root-login")));
@@ -131,9 +131,9 @@ class DriftTest {
         assertThat(kinds(Drift.between(down, up, ""))).containsExactly(Difference.Kind.BACK);
     }
 
-    /** Two clusters may bear the same name; their CA tells them apart. */
+    /** Two clusters can have the same name; their CA distinguishes them. */
     @Test
-    void clustersOfTheSameNameAreNotMixedUp() {
+    void clustersWithSameNameAreNotConfused() {
         Finding pass = finding("cluster.quorum", Severity.CRITICAL, Status.PASS, "quorate");
         Finding fail = finding("cluster.quorum", Severity.CRITICAL, Status.FAIL, "not quorate");
         Run before = run(
@@ -149,9 +149,9 @@ class DriftTest {
         assertThat(Drift.between(before, swapped, "").any()).isFalse();
     }
 
-    /** A member that could not read its CA this time is still of the same cluster. */
+    /** A member that could not read its CA in this run still belongs to the same cluster. */
     @Test
-    void aClusterWhoseAuthorityCouldNotBeReadIsKnownByItsName() {
+    void clusterWithUnreadableCaIsMatchedByName() {
         Finding pass = finding("cluster.quorum", Severity.CRITICAL, Status.PASS, "quorate");
         Finding fail = finding("cluster.quorum", Severity.CRITICAL, Status.FAIL, "not quorate");
         Run before = run(0, List.of(node("a")), cluster("lab", "aa", List.of("a"), pass));
@@ -161,7 +161,7 @@ class DriftTest {
     }
 
     @Test
-    void theWorstComesFirst() {
+    void mostSevereDifferenceComesFirst() {
         Drift drift = between(
                 node(
                         "pve1",
@@ -179,14 +179,14 @@ class DriftTest {
     }
 
     @Test
-    void whatWasMendedIsADifferenceAndNotForTheWorse() {
+    void fixedCheckIsDriftButNotWorse() {
         Drift drift = between(node("pve1", one(Status.FAIL)), node("pve1", one(Status.PASS)));
         assertThat(drift.any()).isTrue();
         assertThat(drift.worse()).isFalse();
     }
 
     @Test
-    void anExpiredWaiverIsNamedWithItsOwner() {
+    void expiredWaiverIsReportedWithOwner() {
         Drift drift = between(
                 node("pve1", one(Status.WAIVED)),
                 node("pve1", expired("sshd.root-login", Severity.HIGH, "root may log in")));
@@ -194,9 +194,9 @@ class DriftTest {
                 .isEqualTo("root may log in (the waiver by ops expired after 2026-10-31)");
     }
 
-    /** A check that only one of the runs asked is told, and counts for nothing. */
+    /** A check that only one run included is noted but does not count as drift. */
     @Test
-    void onlyWhatBothRunsAskedIsCompared() {
+    void onlyChecksInBothRunsAreCompared() {
         Drift drift = between(
                 node("pve1", one(Status.PASS), finding("old.check", Severity.LOW, Status.PASS, "fine")),
                 node("pve1", one(Status.PASS), finding("new.check", Severity.HIGH, Status.FAIL, "wrong")));
@@ -204,11 +204,11 @@ class DriftTest {
         assertThat(drift.remarks())
                 .containsExactly(
                         "the earlier run did not include new.check, of which 1 fails",
-                        "this run did not ask old.check");
+                        "this run did not include old.check");
     }
 
     @Test
-    void anotherPolicyAnotherLimitAndAnotherVersionAreRemarked() {
+    void differentPolicyLimitAndVersionAreNoted() {
         Run before = run(0, List.of(node("pve1")));
         Run other = new Run(
                 "later",
@@ -243,9 +243,9 @@ class DriftTest {
                 node.changes());
     }
 
-    /** A member that is out of its cluster answers for itself: what fails there is news, and so is that it is out. */
+    /** A node that left its cluster is evaluated on its own: both its failures and its departure are reported. */
     @Test
-    void aNodeThatLeavesItsClusterHidesNothing() {
+    void nodeThatLeavesClusterHidesNoFailure() {
         Finding quorum = finding("cluster.quorum", Severity.CRITICAL, Status.PASS, "quorate");
         Finding broken = finding("cluster.quorum", Severity.CRITICAL, Status.FAIL, "no corosync.conf");
         Run before = run(
@@ -263,7 +263,7 @@ class DriftTest {
     }
 
     @Test
-    void aCheckThatHasNoAnswerAnyMoreIsTold() {
+    void checkWithoutResultIsNowUnknown() {
         Drift drift = Drift.between(
                 run(0, List.of(node("a", one(Status.PASS)), node("b", one(Status.PASS)))),
                 run(1, List.of(node("a", one(Status.PASS)), node("b"))),
@@ -272,9 +272,9 @@ class DriftTest {
         assertThat(drift.differences().get(0).subject()).isEqualTo("b");
     }
 
-    /** What two of three members say together is no change of what all three said. */
+    /** A result from two of three members is not comparable with a result from all three. */
     @Test
-    void aClusterOfWhichOnlySomeWereAskedIsNotCompared() {
+    void partlyScannedClusterIsNotCompared() {
         Finding skew = finding("time.skew", Severity.HIGH, Status.PASS, "agree");
         Finding alone = finding("time.skew", Severity.HIGH, Status.SKIP, "one member only");
         Run before = run(0, List.of(node("a"), node("b")), cluster("lab", "aa", List.of("a", "b"), skew));

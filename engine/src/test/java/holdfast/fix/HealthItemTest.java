@@ -32,13 +32,13 @@ final class HealthItemTest {
                         "test_proxy pve1 192.0.2.1:8006 pve3",
                         "test_writable");
         assertThat(calls(Peers.NONE, "")).containsExactly("test_writable");
-        // Root's login stays allowed for members only where there are others.
+        // Root login between members is only tested if there are other members.
         assertThat(calls(new Peers("pve1", PEERS.address(), List.of()), ""))
                 .containsExactly("test_quorum", "test_writable");
     }
 
     @Test
-    void cephIsTestedOnEachNetworkAndOtherServicesWhereAMemberUsesThem() {
+    void cephIsTestedPerNetworkAndOtherServicesWhereUsed() {
         assertThat(calls(PEERS, """
                         @came-in-by 22
                         @listens 192.0.2.1:3300 ceph-mon
@@ -70,7 +70,7 @@ final class HealthItemTest {
     }
 
     @Test
-    void genuineMemberWithCephIsTestedOnceForEachDaemon() {
+    void realCephMemberIsTestedOncePerDaemon() {
         Peers peers = new Peers("pve1", Optional.of("10.90.0.11"), List.of(new Peers.Peer("pve2", "10.90.0.12")));
 
         assertThat(calls(peers, Transcripts.read("ceph-pve9/health-discover.stdout")))
@@ -82,7 +82,7 @@ final class HealthItemTest {
     }
 
     @Test
-    void outputOfANodeNeverBecomesACommandOnAnotherMember() {
+    void nodeOutputNeverBecomesCommandOnAnotherMember() {
         assertThat(calls(PEERS, """
                         @listens $(reboot):3300 ceph-mon
                         @listens 192.0.2.1:1;reboot ceph-osd

@@ -16,23 +16,23 @@ final class LockHolderTest {
             """;
 
     @Test
-    void aRunThatIsUnderWayIsNamedWithItsAge() {
+    void activeRunIsReportedWithItsAge() {
         assertThat(LockHolder.explain("alive", HOLDER))
                 .isEqualTo(
                         "run 20261122T045259Z-a1b2c3 of eve on desk has held the lock on this node since 2026-11-22T04:52:59Z (60 s ago); wait for it to finish");
     }
 
     @Test
-    void oneThatDiedIsExplainedWithTheWayOut() {
+    void staleLockIsReportedWithRecoverySteps() {
         assertThat(LockHolder.explain("dead", HOLDER.replace("1795323239", "1795334000")))
                 .contains(
-                        "has left its lock since 2026-11-22T04:52:59Z (3 h ago)",
+                        "has held a stale lock since 2026-11-22T04:52:59Z (3 h ago)",
                         "'holdfast undo 20261122T045259Z-a1b2c3'",
                         "'sh /var/lib/holdfast/20261122T045259Z-a1b2c3/rollback' on the node");
     }
 
     @Test
-    void aClustersChangeIsUndoneByItsRun() {
+    void clusterChangeIsUndoneByItsRunId() {
         assertThat(LockHolder.explain("dead", HOLDER.replace("a1b2c3", "a1b2c3-cluster")))
                 .contains(
                         "'holdfast undo 20261122T045259Z-a1b2c3'",
@@ -40,15 +40,15 @@ final class LockHolderTest {
     }
 
     @Test
-    void aForeignFileIsLeftToAPerson() {
+    void foreignLockFileRequiresManualRemoval() {
         assertThat(LockHolder.explain("foreign", "@holder \u001b[2Jhello\n@now 1\n"))
                 .isEqualTo("/var/lib/holdfast/lock is not a valid holdfast lock file: inspect it, then remove it");
     }
 
     @Test
-    void whatANodeSaysIsCleanedAndAWrongClockIsLeftOut() {
+    void nodeOutputIsSanitizedAndInvalidTimeIsOmitted() {
         assertThat(LockHolder.explain("alive", "@holder operator=\u001b[2Jeve\n@holder since=soon\n@now later\n"))
-                .isEqualTo("run ? of \\x1b[2Jeve on ? holds the lock of this node; wait until it has ended");
+                .isEqualTo("run ? of \\x1b[2Jeve on ? has held the lock on this node; wait for it to finish");
         assertThat(LockHolder.explain("alive", "@holder since=200\n@now 100\n")).contains("(0 s ago)");
     }
 }

@@ -19,13 +19,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Which logins of a proof are tried again: sshd holds a failed one against the address, and nobody a silent port. */
+/**
+ * Which verification logins are retried. sshd penalizes the source address for a failed authentication, but not for a
+ * failed connection.
+ */
 final class LoginsTest {
 
     private static final Target NODE = new Target(
             "pve1", "pve1.example.com", OptionalInt.empty(), Optional.of("ops"), Optional.empty(), true, false);
 
-    /** Always fails, and counts. */
+    /** A connector that always fails and counts the attempts. */
     private static final class Door implements Connector {
         private final NodeException failure;
         private final AtomicInteger knocks = new AtomicInteger();
@@ -44,7 +47,7 @@ final class LoginsTest {
         public void close() {}
     }
 
-    /** How much time passed on a simulated clock, which only advances between attempts. */
+    /** Returns the time elapsed on a simulated clock, which only advances between attempts. */
     private static Duration tried(Door door, Duration window) throws InterruptedException {
         AtomicLong now = new AtomicLong();
         Logins logins = new Logins(
@@ -56,20 +59,20 @@ final class LoginsTest {
     }
 
     @Test
-    void aPortThatRefusesIsTriedUntilTheTimeIsOver() throws InterruptedException {
+    void refusedConnectionIsRetriedUntilDeadline() throws InterruptedException {
         Door door = new Door(Phase.CONNECT, new ConnectException("Connection refused"), "connection refused");
         assertThat(tried(door, Duration.ofSeconds(6))).isBetween(Duration.ofSeconds(6), Duration.ofSeconds(8));
         assertThat(door.knocks).hasValueGreaterThan(3);
     }
 
     @Test
-    void silenceIsTriedUntilTheTimeIsOver() throws InterruptedException {
-        Door door = new Door(Phase.CONNECT, new TimeoutException(), "no answer within 10 s");
+    void timeoutIsRetriedUntilDeadline() throws InterruptedException {
+        Door door = new Door(Phase.CONNECT, new TimeoutException(), "connection timed out after 10 s");
         assertThat(tried(door, Duration.ofSeconds(5))).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(7));
     }
 
     @Test
-    void whoeverIsTurnedAwayKnocksOnce() throws InterruptedException {
+    void failedAuthenticationIsNotRetried() throws InterruptedException {
         Door door = new Door(Phase.AUTHENTICATE, new IllegalStateException(), "permission denied (publickey)");
         assertThat(tried(door, Duration.ofSeconds(30))).isZero();
         assertThat(door.knocks).hasValue(1);

@@ -30,7 +30,7 @@ final class PeersTest {
     }
 
     @Test
-    void theRingBeginsBehindTheNodeItself() {
+    void peerListStartsAfterNodeItself() {
         with("a", true, "192.0.2.1").with("b", true, "192.0.2.2").with("c", true, "192.0.2.3");
         assertThat(of("b"))
                 .isEqualTo(new Peers(
@@ -41,14 +41,14 @@ final class PeersTest {
     }
 
     @Test
-    void whoIsOfflineOrHasNoAddressIsNotAsked() {
+    void offlineMemberOrMemberWithoutAddressIsSkipped() {
         with("a", true, "192.0.2.1").with("b", false, "192.0.2.2").with("c", true, "$(reboot)");
         nodes.put("d", new Membership.MemberNode(4, true, Optional.empty()));
         assertThat(of("a").others()).isEmpty();
     }
 
     @Test
-    void aLargeClusterIsNotAskedAllAtOnce() {
+    void peerCountIsLimitedInLargeCluster() {
         for (int i = 1; i <= 20; i++) {
             with("n" + i, true, "192.0.2." + i);
         }
@@ -59,14 +59,14 @@ final class PeersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a b", "a;reboot", "$(id)", "a'", "-a", "a-", "a.b", "", "a/b", "ä"})
-    void aNameThatIsNoneNeverGoesIntoACommand(String name) {
+    void invalidNameNeverReachesCommand(String name) {
         with("self", true, "192.0.2.1").with(name, true, "192.0.2.2");
         assertThat(of("self").others()).isEmpty();
         assertThat(of(name)).isEqualTo(Peers.NONE);
     }
 
     @Test
-    void withoutMembersThereIsNobody() {
+    void unknownMembershipHasNoPeers() {
         assertThat(Peers.of(new Membership("a", Optional.empty(), Optional.empty(), Reading.unknown("no"))))
                 .isEqualTo(Peers.NONE);
     }

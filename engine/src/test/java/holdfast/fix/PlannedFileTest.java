@@ -24,13 +24,13 @@ final class PlannedFileTest {
     }
 
     @Test
-    void theDiffIsThatOfDiff() {
+    void diffUsesUnifiedFormat() {
         assertThat(diff("a\nb\nc\nd\ne\nf\n", "a\nb\nc\nd\nE\nf\n"))
                 .containsExactly("--- /etc/x", "+++ /etc/x", "@@ -2,5 +2,5 @@", " b", " c", " d", "-e", "+E", " f");
     }
 
     @Test
-    void aNewFileAndOneThatGoesHaveNoOtherSide() {
+    void createdAndDeletedFilesAreComparedWithDevNull() {
         assertThat(PlannedFile.diff("/etc/x", Optional.empty(), Optional.of("a\nb\n")))
                 .containsExactly("--- /dev/null", "+++ /etc/x", "@@ -0,0 +1,2 @@", "+a", "+b");
         assertThat(PlannedFile.diff("/etc/x", Optional.of("a\n"), Optional.empty()))
@@ -38,14 +38,14 @@ final class PlannedFileTest {
     }
 
     @Test
-    void aMissingLineFeedAtTheEndIsNotHidden() {
-        assertThat(diff("a\nb", "a\nb\n")).contains("-b   (no line feed at the end)", "+b");
-        assertThat(diff("a", "a\nb\n")).contains("-a   (no line feed at the end)", "+a", "+b");
-        assertThat(diff("a\n", "a")).contains("-a", "+a   (no line feed at the end)");
+    void missingFinalNewlineIsShown() {
+        assertThat(diff("a\nb", "a\nb\n")).contains("-b   (no newline at end of file)", "+b");
+        assertThat(diff("a", "a\nb\n")).contains("-a   (no newline at end of file)", "+a", "+b");
+        assertThat(diff("a\n", "a")).contains("-a", "+a   (no newline at end of file)");
     }
 
     @Test
-    void blankLinesAndAnEmptyFileCount() {
+    void blankLinesAndEmptyFilesAreCompared() {
         assertThat(diff("", "a\n")).containsExactly("--- /etc/x", "+++ /etc/x", "@@ -0,0 +1,1 @@", "+a");
         assertThat(diff("a\n\n", "a\n")).contains("-");
         assertThat(diff("\n", "")).contains("-");
@@ -53,7 +53,7 @@ final class PlannedFileTest {
     }
 
     @Test
-    void aFileThatIsMadeEmptyIsAChangeAllTheSame() {
+    void creatingEmptyFileIsChange() {
         PlannedFile made = file(Optional.empty(), Optional.of(""), Optional.of(""));
         assertThat(made.changes()).isTrue();
         assertThat(made.writtenFirst()).isTrue();
@@ -61,7 +61,7 @@ final class PlannedFileTest {
     }
 
     @Test
-    void whatIsLiveIsWrittenLast() {
+    void liveFileIsWrittenLast() {
         PlannedFile live = file(Optional.of("a\n"), Optional.of("a\n"), Optional.of("b\n"));
         assertThat(live.writtenFirst()).isFalse();
         assertThat(live.live()).isTrue();
@@ -74,7 +74,7 @@ final class PlannedFileTest {
     }
 
     @Test
-    void whatTheNodeKeepsIsNeverShown() {
+    void contentThatStaysOnNodeIsNeverShown() {
         PlannedFile kept = new PlannedFile(
                 "/etc/x", "/etc/x", Optional.empty(), Optional.empty(), Optional.empty(), "ab", "0644", true);
         assertThat(kept.diff()).isEmpty();
@@ -89,16 +89,16 @@ final class PlannedFileTest {
         "/etc/pve/firewall/100.fw, ''",
         "/etc/ssh/sshd_config, ''"
     })
-    void theLockIsThatOfProxmoxsOwnWriters(String path, String lock) {
+    void clusterLockMatchesProxmoxLock(String path, String lock) {
         PlannedFile file = new PlannedFile(
                 path, path, Optional.empty(), Optional.empty(), Optional.empty(), PlannedFile.ABSENT, "0644", false);
         assertThat(file.clusterLock()).isEqualTo(lock);
         assertThat(file.onClusterFileSystem()).isEqualTo(path.startsWith("/etc/pve/"));
     }
 
-    /** Lines of few letters, so that equal ones meet. */
+    /** Only two distinct lines, so that matches are frequent. */
     @Test
-    void theDiffLeadsFromOneTextToTheOther() {
+    void applyingDiffYieldsNewText() {
         Property.tries(1000).forAll(Gen.booleans().list(0, 12), Gen.booleans().list(0, 12), (before, after) -> {
             List<String> diff = diff(text(before), text(after));
             List<String> old = text(before).lines().toList();

@@ -12,7 +12,9 @@ import holdfast.testkit.FakeSource;
 import holdfast.testkit.RecordedMember;
 import org.junit.jupiter.api.Test;
 
-/** Whether a member may be touched, by what the genuine corosync said in each state: never where nobody knows. */
+/**
+ * Whether a member can be changed, based on recordings of real corosync in each state. An unknown state always blocks.
+ */
 final class QuorumGuardTest {
 
     private static final String STANDALONE = "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n";
@@ -28,13 +30,13 @@ final class QuorumGuardTest {
     }
 
     @Test
-    void aCorosyncThatCountsIsInAClusterWhateverBecameOfItsFiles() {
+    void runningCorosyncImpliesClusterEvenWithoutFiles() {
         FakeSource source = RecordedMember.of("one-member-down", "pve1")
                 .answers("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
                 .fails("cluster.members", 124, "")
                 .fails("cluster.files", 124, "");
         assertThat(QuorumGuard.blocked(source, QuorumGuard.Stake.MEMBER).orElse("open"))
-                .contains("/etc/pve does not answer");
+                .contains("/etc/pve is not responding");
     }
 
     private static String shut(String state, String member) {
@@ -43,50 +45,49 @@ final class QuorumGuardTest {
     }
 
     @Test
-    void aStandaloneNodeHasNoGate() {
+    void standaloneNodeIsNeverBlocked() {
         assertThat(QuorumGuard.blocked(standalone(), QuorumGuard.Stake.MEMBER)).isEmpty();
         assertThat(QuorumGuard.cluster(standalone())).isEmpty();
     }
 
     @Test
-    void threeOfThreeMayLoseOneAndTwoOfThreeMayNot() {
+    void threeOfThreeCanLoseOneButTwoOfThreeCannot() {
         assertThat(shut("quorate", "pve1")).isEqualTo("open");
         assertThat(shut("quorate-seen-by-2", "pve2")).isEqualTo("open");
         assertThat(shut("debian13/quorate", "pve1")).isEqualTo("open");
         assertThat(QuorumGuard.cluster(RecordedMember.of("quorate", "pve1"))).contains("lab");
         assertThat(shut("one-member-down", "pve1"))
-                .isEqualTo(
-                        "losing this node would cost the cluster its quorum: 1 of 3 votes would remain, 2 are needed");
+                .isEqualTo("the cluster would lose quorum without this node: 1 of 3 votes would remain, 2 are needed");
     }
 
     @Test
-    void aMinorityIsNotTouched() {
+    void minorityPartitionIsBlocked() {
         assertThat(shut("not-quorate", "pve1")).isEqualTo("not quorate: 1 of 3 votes, 2 needed");
         assertThat(shut("wait-for-all-waiting", "pve1"))
                 .isEqualTo(
-                        "not quorate: 2 of 3 votes, 2 needed; wait_for_all: no quorum before all members were seen once");
+                        "not quorate: 2 of 3 votes, 2 needed; wait_for_all: no quorum until all members have been seen once");
     }
 
     @Test
-    void aQuorumThatWasForcedIsNotTouched() {
+    void forcedQuorumIsBlocked() {
         assertThat(shut("expected-lowered", "pve1"))
-                .contains("expects 1 votes where 3 are configured", "pvecm expected");
+                .contains("expects 1 votes, but 3 are configured", "pvecm expected");
     }
 
     @Test
-    void twoNodesSpareNoneUnlessTheyAreConfiguredForIt() {
+    void twoNodesCanLoseOneOnlyIfConfigured() {
         assertThat(shut("two-node", "pve1")).isEqualTo("open");
         assertThat(shut("two-node-waits-for-all", "pve1")).contains("not quorate");
     }
 
     @Test
-    void aDevicesVoteCountsWhereTheOthersGetIt() {
+    void qdeviceVoteCountsOnlyIfRemainingMembersHaveIt() {
         assertThat(shut("device-ffsplit", "pve1")).isEqualTo("open");
         assertThat(shut("device-lms", "pve1")).isEqualTo("open");
         assertThat(shut("device-ffsplit-qnetd-stopped", "pve1"))
                 .contains("1 of 3 votes would remain, 2 are needed", "pve2 does not count the QDevice's vote");
-        assertThat(shut("device-ffsplit-daemon-not-started", "pve1")).contains("1 of 3 votes would be left");
-        // pve1 is left with the QDevice's vote; pve2 would be left without.
+        assertThat(shut("device-ffsplit-daemon-not-started", "pve1")).contains("1 of 3 votes would remain");
+        // pve1 would keep the QDevice's vote; pve2 would not.
         assertThat(shut("device-ffsplit-daemon-stopped", "pve2")).isEqualTo("open");
         assertThat(shut("device-ffsplit-daemon-stopped-on-2", "pve1")).contains("pve2 does not count");
         assertThat(shut("device-ffsplit-cut-off", "pve2")).isEqualTo("open");
@@ -94,13 +95,13 @@ final class QuorumGuardTest {
     }
 
     @Test
-    void theLastHalfKeepsTheTie() {
+    void tieBreakerAndLastManStandingAllowChange() {
         assertThat(shut("auto-tie-breaker", "pve1")).isEqualTo("open");
         assertThat(shut("last-man-standing-after-a-loss", "pve1")).isEqualTo("open");
     }
 
     @Test
-    void aWriteCostsNoVote() {
+    void plainWriteNeedsNoSpareVote() {
         assertThat(shut("one-member-down", "pve1")).isNotEqualTo("open");
         assertThat(QuorumGuard.blocked(RecordedMember.of("one-member-down", "pve1"), QuorumGuard.Stake.NOTHING))
                 .isEmpty();
@@ -116,9 +117,9 @@ final class QuorumGuardTest {
                 .isPresent();
     }
 
-    /** Two members of which both are needed: sshd may read its files anew, and no member may be risked. */
+    /** Both of the two members are needed: sshd can be reloaded, but no change may risk losing a member. */
     @Test
-    void aReloadCostsNoVoteWhereNoneIsMissing() {
+    void reloadNeedsNoSpareVoteIfAllMembersAreOnline() {
         String conf = "nodelist {\n node {\n name: a\n nodeid: 1\n }\n node {\n name: b\n nodeid: 2\n }\n}\n";
         FakeSource two = new FakeSource()
                 .answers("cluster.corosync-conf", section("corosync.conf", conf) + section("nodename", "a"))
@@ -151,14 +152,14 @@ final class QuorumGuardTest {
                 .answers("cluster.files", section("corosync.conf", conf) + finished());
         assertThat(QuorumGuard.blocked(two, QuorumGuard.Stake.SERVICE)).isEmpty();
         assertThat(QuorumGuard.blocked(two, QuorumGuard.Stake.MEMBER).orElse("open"))
-                .contains("1 of 2 votes would be left");
+                .contains("1 of 2 votes would remain");
         FakeSource degraded = RecordedMember.of("one-member-down", "pve1");
         assertThat(QuorumGuard.blocked(degraded, QuorumGuard.Stake.SERVICE).orElse("open"))
-                .contains("1 of 3 votes would be left");
+                .contains("1 of 3 votes would remain");
     }
 
     @Test
-    void whatIsNotKnownKeepsItShut() {
+    void unknownStateBlocks() {
         assertThat(QuorumGuard.blocked(
                                 RecordedMember.of("quorate", "pve1")
                                         .silent("cluster.corosync-conf", "it took too long"),
@@ -170,11 +171,11 @@ final class QuorumGuardTest {
                                 RecordedMember.of("quorate", "pve1").silent("cluster.corosync", "it took too long"),
                                 QuorumGuard.Stake.MEMBER)
                         .orElseThrow())
-                .contains("it is not known what the cluster would survive: it took too long");
+                .contains("could not determine whether the cluster would keep quorum: it took too long");
     }
 
     @Test
-    void aClusterFileSystemThatHangsOrLagsKeepsItShut() {
+    void hungOrLaggingClusterFileSystemBlocks() {
         assertThat(QuorumGuard.blocked(
                                 RecordedMember.of("quorate", "pve1").silent("cluster.members", "it took too long"),
                                 QuorumGuard.Stake.MEMBER)
@@ -192,11 +193,11 @@ final class QuorumGuardTest {
                                 lagging.answers("cluster.members", members.replace("\"quorate\": 1", "\"quorate\": 0")),
                                 QuorumGuard.Stake.MEMBER)
                         .orElseThrow())
-                .contains("pmxcfs does not see the quorum that corosync has");
+                .contains("corosync has quorum, but pmxcfs does not");
     }
 
     @Test
-    void anOwnVoteThatIsNotMarkedIsNotGuessed() {
+    void unmarkedLocalVoteIsNotGuessed() {
         FakeSource source = RecordedMember.of("quorate", "pve1");
         Output told = ((Reading.Known<Output>)
                         source.output(Quorum.PROBE.commands().findFirst().orElseThrow()))
@@ -205,7 +206,7 @@ final class QuorumGuardTest {
                                 source.answers("cluster.quorum", told.stdout().replace(" (local)", "")),
                                 QuorumGuard.Stake.MEMBER)
                         .orElseThrow())
-                .contains("does not tell which vote is this node's own");
+                .contains("corosync did not identify this node's vote");
     }
 
     @Test

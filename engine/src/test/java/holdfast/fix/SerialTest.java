@@ -23,14 +23,14 @@ final class SerialTest {
     }
 
     @Test
-    void theLastEntryRepeats() {
+    void lastEntryRepeats() {
         assertThat(sizes(Serial.parse("1,5,20%"), 20)).containsExactly(1, 5, 4, 4, 4, 2);
         assertThat(sizes(Serial.parse("3"), 7)).containsExactly(3, 3, 1);
         assertThat(sizes(Serial.parse(" 1 , 2 "), 5)).containsExactly(1, 2, 2);
     }
 
     @Test
-    void aPercentageIsOfAllAndAtLeastOne() {
+    void percentageAppliesToTotalAndIsAtLeastOne() {
         assertThat(sizes(Serial.parse("30%"), 10)).containsExactly(3, 3, 3, 1);
         assertThat(sizes(Serial.parse("1%"), 3)).containsExactly(1, 1, 1);
         assertThat(sizes(Serial.parse("0%"), 2)).containsExactly(1, 1);
@@ -38,7 +38,7 @@ final class SerialTest {
     }
 
     @Test
-    void withoutAListAllAreOneBatchAndNobodyIsNone() {
+    void defaultIsOneBatchAndNoNodesMeansNoBatch() {
         assertThat(sizes(Serial.ALL, 4)).containsExactly(4);
         assertThat(sizes(Serial.ALL, 0)).isEmpty();
         assertThat(sizes(Serial.parse("5"), 0)).isEmpty();
@@ -46,12 +46,12 @@ final class SerialTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "0", "x", "1,,2", ",", "1,", "-1", "1.5", "101%", "%", "1%%", "1;2", "1 2", "9999999"})
-    void whatIsNoListOfBatchesIsRefused(String text) {
+    void invalidBatchListIsRejected(String text) {
         assertThatThrownBy(() -> Serial.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void everyNodeIsInOneBatchInItsOrder() {
+    void everyNodeIsInOneBatchInOrder() {
         Property.tries(1000)
                 .forAll(Gen.ints(0, 200), Gen.ints(1, 100).list(1, 4), Gen.booleans(), (count, steps, percent) -> {
                     Serial serial = new Serial(
@@ -65,12 +65,12 @@ final class SerialTest {
     @ParameterizedTest
     @CsvSource({"0, 50, 0", "3, 50, 3", "10%, 50, 5", "10%, 9, 0", "99%, 1, 0", "100%, 1, 1", "100%, 0, 0", "50%, 3, 1"
     })
-    void aShareIsRoundedDown(String text, int whole, int share) {
+    void shareIsRoundedDown(String text, int whole, int share) {
         assertThat(Share.parse(text).of(whole)).isEqualTo(share);
     }
 
     @Test
-    void aMistakeIsNamedWithoutWhatATerminalWouldObey() {
+    void errorEscapesControlCharacters() {
         assertThatThrownBy(() -> Share.parse("3\u001b[2J"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("'3\\x1b[2J' is not a valid number or percentage");

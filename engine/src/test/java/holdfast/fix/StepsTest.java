@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * {@code steps.sh} and {@code rollback.sh} as the node's {@code /bin/sh} runs them, with every directory of the node
- * below a temporary one, and without systemd.
+ * Runs {@code steps.sh} and {@code rollback.sh} with {@code /bin/sh} as on a node, with all node directories under a
+ * temporary directory and without systemd.
  */
 final class StepsTest {
 
@@ -42,7 +42,7 @@ final class StepsTest {
         Files.createDirectories(node.resolve("bin"));
         Files.createDirectories(node.resolve("etc"));
         Files.createDirectories(node.resolve("var/lib"));
-        // Nothing of the machine underneath is asked or told.
+        // Stub these so that the test never touches the real system.
         for (String name : List.of("logger", "systemctl", "systemd-run")) {
             program(name, "exit 0");
         }
@@ -53,7 +53,7 @@ final class StepsTest {
         Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /** Stops the node's timers: {@code sleep 1} lasts until the returned file is deleted, and 20 ms from then on. */
+    /** Pauses the node's timers: {@code sleep 1} lasts until the returned file is deleted, and 20 ms after that. */
     private Path stopTimers() throws IOException {
         Path stopped = Files.createFile(node.resolve("timers-stopped"));
         program("sleep", """
@@ -127,7 +127,7 @@ final class StepsTest {
         return NodeScript.number(i);
     }
 
-    /** Locks, keeps and seals as the engine does it. */
+    /** Takes the lock, backs up the files and seals the run, as the engine does. */
     private Said prepare(String run, Path... files) throws IOException {
         return prepare(run, "", files);
     }
@@ -158,10 +158,10 @@ final class StepsTest {
         return sh("sh /var/lib/holdfast/%s/rollback %s".formatted(run, String.join(" ", mode)));
     }
 
-    // ------------------------------------------------------------------ the lock
+    // ------------------------------------------------------------------ locking
 
     @Test
-    void theSecondRunIsToldWhoHoldsTheLock() {
+    void secondRunReportsLockHolder() {
         assertThat(sh(lock(RUN)).exit()).isZero();
         Said second = sh(lock(OTHER));
         assertThat(second.exit()).isEqualTo(1);
@@ -171,7 +171,7 @@ final class StepsTest {
     }
 
     @Test
-    void aRunThatComesTwiceIsToldWhy() throws IOException {
+    void repeatedRunAndFullDiskAreReported() throws IOException {
         sh(lock(RUN));
         assertThat(sh(lock(RUN)).output())
                 .startsWith("@failed busy run %s has been on this machine already, by another name".formatted(RUN));
@@ -188,7 +188,7 @@ final class StepsTest {
     }
 
     @Test
-    void theLockOfARunThatDiedBeforeItBeganIsTakenOver() throws IOException {
+    void lockOfRunThatDiedBeforeChangesIsTakenOver() throws IOException {
         sh(lock(RUN));
         Files.setLastModifiedTime(
                 base().resolve("lock"), FileTime.from(Instant.now().minusSeconds(120)));
@@ -200,7 +200,7 @@ final class StepsTest {
     }
 
     @Test
-    void theLockOfARunThatDiedInTheMiddleIsNot() throws IOException {
+    void lockOfRunThatDiedMidChangeIsNotTakenOver() throws IOException {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("b\n"));
@@ -212,7 +212,7 @@ final class StepsTest {
     }
 
     @Test
-    void aLockThatWasLeftBehindAfterTheEndIsTakenOver() throws IOException {
+    void lockOfFinishedRunIsTakenOver() throws IOException {
         program("sleep", "exit 0");
         prepare(RUN);
         assertThat(sh(script(RUN).call("confirm")).output()).contains("@outcome confirmed");
@@ -225,7 +225,7 @@ final class StepsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "hello\n", "run=../../etc\n", "run=a b\n", "run=$(reboot)\n"})
-    void whatIsNoLockOfOursIsLeftAlone(String content) throws IOException {
+    void foreignLockFileIsNotTouched(String content) throws IOException {
         Files.createDirectories(base());
         Files.writeString(base().resolve("lock"), content);
         Said said = sh(lock(RUN));
@@ -235,7 +235,7 @@ final class StepsTest {
     }
 
     @Test
-    void aDirectoryThatIsALinkIsRefused() throws IOException {
+    void symlinkedStateDirectoryIsRejected() throws IOException {
         Files.createDirectories(node.resolve("elsewhere"));
         Files.createSymbolicLink(base(), node.resolve("elsewhere"));
         assertThat(sh(lock(RUN)).output()).contains("@failed io ", "is a symbolic link");
@@ -243,15 +243,15 @@ final class StepsTest {
     }
 
     @Test
-    void theHistoryOfAScheduledScanIsMovedAndNotTrusted() throws Exception {
+    void stateDirectoryWithScanHistoryIsRejected() throws Exception {
         Files.createDirectories(base());
         Files.writeString(base().resolve("history.db"), "");
         assertThat(sh(lock(RUN)).output()).contains("@failed io ", "'holdfast schedule install' on this node moves it");
     }
 
-    /** Ten at once, with and without the lock of a dead run between them. */
+    /** Ten concurrent runs, with and without a stale lock. */
     @RepeatedTest(4)
-    void onlyOneOfManyGetsTheLock(org.junit.jupiter.api.RepetitionInfo repetition) throws IOException {
+    void onlyOneConcurrentRunGetsLock(org.junit.jupiter.api.RepetitionInfo repetition) throws IOException {
         boolean stale = repetition.getCurrentRepetition() % 2 == 0;
         if (stale) {
             sh(lock(RUN));
@@ -279,11 +279,11 @@ final class StepsTest {
         }
     }
 
-    // ------------------------------------------------------------------ there and back
+    // ------------------------------------------------------------------ write and roll back
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "-rf", "--", "--help", "a@b:c+d-e_f", "...", "-", "+x", "@failed", "end-0"})
-    void whatIsWrittenIsPutBackWhateverItsName(String name) throws IOException {
+    void rollbackRestoresFileWithAnyName(String name) throws IOException {
         Path file = node.resolve("etc").resolve(name);
         String before = "first\n\n  ${HOME} `id` \\n 'x' \"y\"\nno line feed at the end";
         Files.writeString(file, before);
@@ -308,7 +308,7 @@ final class StepsTest {
     }
 
     @Test
-    void modesStayOnTheWayThereAndBack() throws IOException {
+    void writeAndRollbackPreserveModes() throws IOException {
         Path file = Files.writeString(node.resolve("etc/secret"), "a\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         Path fresh = node.resolve("etc/fresh");
@@ -332,7 +332,7 @@ final class StepsTest {
     }
 
     @Test
-    void aLinkIsFollowedWhenItIsLookedAtAndStays() throws IOException {
+    void symlinkIsFollowedAndPreserved() throws IOException {
         Path real = Files.writeString(node.resolve("etc/real"), "a\n");
         Path link = Files.createSymbolicLink(node.resolve("etc/link"), Path.of("real"));
         Path dangling = Files.createSymbolicLink(node.resolve("etc/dangling"), Path.of("nowhere"));
@@ -354,7 +354,7 @@ final class StepsTest {
     }
 
     @Test
-    void whatIsNoFileOrTooLargeIsNotShown() throws IOException {
+    void directoryOversizedFileAndSecretAreNotShown() throws IOException {
         Path large = node.resolve("etc/large");
         Files.write(large, new byte[1024 * 1024 + 1]);
         String looked = sh(script(RUN)
@@ -371,7 +371,7 @@ final class StepsTest {
     }
 
     @Test
-    void directoriesThatWereMadeGoAgain() throws IOException {
+    void rollbackRemovesCreatedDirectories() throws IOException {
         Path file = node.resolve("etc/chrony/sources.d/holdfast.sources");
         prepare(RUN, file);
         assertThat(put(RUN, 0, file, Optional.of("server a\n")).exit()).isZero();
@@ -383,7 +383,7 @@ final class StepsTest {
     }
 
     @Test
-    void aDirectoryThatSomebodyUsesMeanwhileStays() throws IOException {
+    void rollbackKeepsDirectoryThatIsNowInUse() throws IOException {
         Path file = node.resolve("etc/chrony/sources.d/holdfast.sources");
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("server a\n"));
@@ -394,7 +394,7 @@ final class StepsTest {
     }
 
     @Test
-    void aFileThatGoesComesBack() throws IOException {
+    void rollbackRestoresDeletedFile() throws IOException {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
         put(RUN, 0, file, Optional.empty());
@@ -403,10 +403,10 @@ final class StepsTest {
         assertThat(file).content().isEqualTo("a\n");
     }
 
-    // ------------------------------------------------------------------ somebody else writes too
+    // ------------------------------------------------------------------ concurrent edits
 
     @Test
-    void whatChangedSinceThePlanIsNotTouchedAndNothingStays() throws IOException {
+    void fileChangedSincePlanIsNotTouchedAndNoStateRemains() throws IOException {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         Said said = sh(
                 lock(RUN).call("unless_sealed_abandon").call("keep", number(0), file.toString(), digest("planned\n")));
@@ -424,7 +424,7 @@ final class StepsTest {
     }
 
     @Test
-    void whatSomebodyWroteMeanwhileIsKept() throws IOException {
+    void rollbackSavesConcurrentEdit() throws IOException {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("b\n"));
@@ -434,10 +434,10 @@ final class StepsTest {
         assertThat(state(RUN).resolve("files/000/superseded")).content().isEqualTo("by hand\n");
     }
 
-    // ------------------------------------------------------------------ the end
+    // ------------------------------------------------------------------ confirmation
 
     @Test
-    void afterTheConfirmationOnlyAnywayPutsBack() throws IOException {
+    void confirmedRunIsRolledBackOnlyWithAnyway() throws IOException {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("b\n"));
@@ -449,9 +449,9 @@ final class StepsTest {
         assertThat(file).content().isEqualTo("a\n");
     }
 
-    /** The confirmation and the rollback at the same moment: the node decides once, and its files agree with it. */
+    /** Confirmation races with rollback: the node records one outcome, and its files match it. */
     @RepeatedTest(8)
-    void theNodeDecidesOnce() throws IOException {
+    void concurrentConfirmAndRollbackHaveOneOutcome() throws IOException {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("b\n"));
@@ -474,7 +474,7 @@ final class StepsTest {
     }
 
     @Test
-    void nothingIsWrittenAfterTheWayBackBegan() throws IOException {
+    void nothingIsWrittenAfterRollbackStarts() throws IOException {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
         rollback(RUN);
@@ -486,7 +486,7 @@ final class StepsTest {
     }
 
     @Test
-    void theTimerPutsBackByItself() throws Exception {
+    void timerRollsBackAutomatically() throws Exception {
         Path stopped = stopTimers();
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
@@ -500,7 +500,7 @@ final class StepsTest {
     }
 
     @Test
-    void aTimerThatWasStoppedStaysQuiet() throws Exception {
+    void disarmedTimerDoesNotRollBack() throws Exception {
         Path stopped = stopTimers();
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
@@ -522,7 +522,7 @@ final class StepsTest {
 
     // ------------------------------------------------------------------ after another run
 
-    /** A run whose rollback is done, and whose unit for the next boot could not be removed. */
+    /** Simulates a run that was rolled back but whose boot-time unit could not be removed. */
     private Path leftBehind(Path file) throws IOException {
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("b\n"));
@@ -536,7 +536,7 @@ final class StepsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"guard", ""})
-    void whatALaterRunHasConfirmedStays(String mode) throws IOException {
+    void changeConfirmedByLaterRunIsNotRolledBack(String mode) throws IOException {
         Path file = node.resolve("etc/x");
         leftBehind(file);
         prepare(OTHER, file);
@@ -549,10 +549,10 @@ final class StepsTest {
     }
 
     @Test
-    void whatAnEarlierRunHasLeftForTheNextBootIsToldAndTakenAway() throws IOException {
+    void leftoverBootUnitIsReportedAndRemoved() throws IOException {
         Path file = node.resolve("etc/x");
         Path unit = leftBehind(file);
-        // Its script may be of a version that knows of no later run.
+        // Its script may come from a version that does not detect later runs.
         Files.writeString(state(RUN).resolve("rollback"), "rm -f %s\n".formatted(file));
         Said prepared = prepare(OTHER, file);
         assertThat(prepared.output())
@@ -566,7 +566,7 @@ final class StepsTest {
     }
 
     @Test
-    void runsOfEarlierVersionsAreToldApartByTheirLocks() throws IOException {
+    void runsOfOlderVersionsAreOrderedByTheirLocks() throws IOException {
         Path file = node.resolve("etc/x");
         leftBehind(file);
         Files.createDirectories(state(OTHER));
@@ -578,7 +578,7 @@ final class StepsTest {
     }
 
     @Test
-    void daysLaterOnlyWhatIsStillAsTheRunLeftItIsPutBack() throws IOException {
+    void undoRestoresOnlyFilesUnchangedSinceRun() throws IOException {
         Path one = Files.writeString(node.resolve("etc/one"), "a\n");
         Path two = Files.writeString(node.resolve("etc/two"), "a\n");
         prepare(RUN, one, two);
@@ -596,7 +596,7 @@ final class StepsTest {
 
     // ------------------------------------------------------------------ services
 
-    /** A systemctl whose services are files, and whose "reload" ends them. */
+    /** Installs a fake systemctl that represents services as files and stops them on "reload". */
     private Path service(String name) throws IOException {
         Files.writeString(node.resolve("bin/systemctl"), """
                 #!/bin/sh
@@ -612,7 +612,7 @@ final class StepsTest {
     }
 
     @Test
-    void aServiceThatAReloadHasEndedRunsAgainAfterTheWayBack() throws IOException {
+    void rollbackRestartsServiceStoppedByReload() throws IOException {
         Path service = service("pve-firewall.service");
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, "systemctl reload pve-firewall || exit 1\n", file);
@@ -625,7 +625,7 @@ final class StepsTest {
     }
 
     @Test
-    void aServiceThatDoesNotStartAgainIsNeitherConfirmedNorCalledPutBack() throws IOException {
+    void serviceThatFailsToStartBlocksConfirmAndRollback() throws IOException {
         Path service = service("pve-firewall.service");
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, "systemctl reload pve-firewall\n", file);
@@ -640,9 +640,9 @@ final class StepsTest {
         assertThat(service).exists();
     }
 
-    /** A firewall that runs and has loaded nothing lets everybody in; started again it might not. */
+    /** A running firewall with no rules loaded allows all traffic; after a restart it might not. */
     @Test
-    void whatTheWayBackOfACommandStopsStaysStopped() throws IOException {
+    void serviceStoppedByUndoCommandStaysStopped() throws IOException {
         Path service = service("pve-firewall.service");
         sh(lock(RUN)
                 .call("unless_sealed_abandon")
@@ -658,7 +658,7 @@ final class StepsTest {
     }
 
     @Test
-    void aServiceThatDidNotRunBeforeIsNotStarted() throws IOException {
+    void previouslyStoppedServiceIsNotStarted() throws IOException {
         Files.delete(service("pveproxy.service"));
         prepare(RUN, "systemctl try-reload-or-restart pveproxy\n");
         assertThat(sh(script(RUN).call("confirm")).output()).contains("@outcome confirmed");
@@ -668,7 +668,7 @@ final class StepsTest {
     // ------------------------------------------------------------------ commands
 
     @Test
-    void commandsAreTakenBackInReverseAndOnce() throws IOException {
+    void commandsAreUndoneOnceInReverseOrder() throws IOException {
         Path log = node.resolve("etc/log");
         NodeScript script = lock(RUN);
         for (int i = 0; i < 3; i++) {
@@ -696,7 +696,7 @@ final class StepsTest {
     }
 
     @Test
-    void aCommandThatFailsOrHangsSaysWhatItSaid() {
+    void failedOrHungCommandReportsItsOutput() {
         sh(lock(RUN).storeRollback().call("seal"));
         Said failed = sh(script(RUN).callWithScript("echo because; exit 7", "perform", "000", "10", "start it", ""));
         assertThat(failed.exit()).isEqualTo(1);
@@ -710,7 +710,7 @@ final class StepsTest {
     }
 
     @Test
-    void whatCannotBePutBackIsSaidAndTriedAgain() throws IOException {
+    void failedRestoreIsReportedAndRetried() throws IOException {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("b\n"));
@@ -731,7 +731,7 @@ final class StepsTest {
     }
 
     @Test
-    void itNeedsNothingButAShellAndItsOwnDirectory() throws IOException {
+    void rollbackNeedsOnlyShellAndItsDirectory() throws IOException {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("b\n"));

@@ -25,14 +25,16 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Ansible itself says what hosts, groups and variables an inventory directory has. */
+/** Compares the hosts, groups and variables of inventory directories with Ansible's result. */
 @Tag("ansible")
 final class AnsibleInventoryTest {
 
     private static final JsonMapper MAPPER = new JsonMapper();
     private static final int INVENTORIES = 50;
     private static final List<String> GROUPS = List.of("lab", "prod", "eu", "db_1", "site");
-    /** A host has its port wherever it stands: of several places, Ansible takes the first one's port, or that it has none. */
+    /**
+     * A host has the same port in every entry, because Ansible uses the port of the first entry, even if that has none.
+     */
     private static final List<String> HOSTS = List.of(
             "pve1",
             "pve2.example.com",
@@ -54,7 +56,7 @@ final class AnsibleInventoryTest {
     private final Random random = new Random(20261218);
 
     @Test
-    void directoriesSayWhatTheySayToAnsible() throws IOException, InterruptedException {
+    void inventoryDirectoriesMatchAnsible() throws IOException, InterruptedException {
         List<Path> sources = new ArrayList<>();
         for (int i = 0; i < INVENTORIES; i++) {
             sources.add(inventory(dir.resolve("fleet" + i)));
@@ -71,7 +73,7 @@ final class AnsibleInventoryTest {
         }
     }
 
-    /** Hosts with their variables and groups with their members, a line each, in the order of their names. */
+    /** Returns hosts with their variables and groups with their members, one per line, sorted by name. */
     private static String here(Path source) {
         try {
             JsonNode listed =
@@ -151,7 +153,7 @@ final class AnsibleInventoryTest {
         return source;
     }
 
-    /** As a file, as a directory, or as both, where one hides the other. */
+    /** Writes variables as a file, a directory, or both, in which case one hides the other. */
     private void variables(Path directory, String name) throws IOException {
         List<String> places = List.of(
                 "", ".yml", ".yaml", ".json", "/main.yml", "/sub/a", "/v1.old/b.yml", "/.c.yml", "/d.yml~", "/e.txt");
@@ -196,7 +198,7 @@ final class AnsibleInventoryTest {
         return line.append(of("", "", "  # a comment")).append('\n').toString();
     }
 
-    /** For a line that is split into words. */
+    /** Quotes a value for a line that is split into words. */
     private static String word(String value) {
         return value.matches("[\\w.:@/+-]*") ? value : "'" + value.replace("'", "'\\''") + "'";
     }
@@ -285,7 +287,7 @@ final class AnsibleInventoryTest {
         return MAPPER.writeValueAsString(groups);
     }
 
-    /** Its answer names each host by itself: a range is nothing that a program writes. */
+    /** Returns an inventory script. It lists each host individually, because scripts do not output ranges. */
     private String program() {
         List<String> hosts = List.of("pve1", "web", "cloud-1", "cloud-2");
         Map<String, Object> answer = new LinkedHashMap<>();
@@ -315,7 +317,7 @@ final class AnsibleInventoryTest {
         return values;
     }
 
-    /** In an order in which none can become a child of its own. */
+    /** Returns groups in an order that cannot form a cycle. */
     private List<String> groups() {
         return some(GROUPS).stream().sorted().toList();
     }

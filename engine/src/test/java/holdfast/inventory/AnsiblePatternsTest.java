@@ -19,14 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Ansible itself says what a pattern selects, on inventories whose names get in each other's way. */
+/** Compares host patterns with Ansible's result, on inventories with overlapping names. */
 @Tag("ansible")
 final class AnsiblePatternsTest {
 
     private static final JsonMapper MAPPER = new JsonMapper();
     private static final int INVENTORIES = 60;
     private static final int PATTERNS = 40;
-    /** Hosts and groups bear the same names, and names that a glob or a subscript can be mistaken for. */
+    /** Hosts and groups share names, and some names can be confused with a glob or a subscript. */
     private static final List<String> NAMES =
             List.of("pve", "pve1", "pve2", "pve12", "web", "a", "a1", "b.c", "all1", "db-1", "un", "p", "1");
 
@@ -62,7 +62,7 @@ final class AnsiblePatternsTest {
         assertThat(selected).as("patterns that selected a host").isGreaterThan(INVENTORIES * PATTERNS / 3);
     }
 
-    /** @return 1 when hosts were selected */
+    /** Returns 1 if hosts were selected, otherwise 0. */
     private static int compare(Inventory inventory, String pattern, JsonNode expected, Path file) throws IOException {
         String what = "-l '" + pattern + "' of\n" + Files.readString(file);
         try {
@@ -75,8 +75,8 @@ final class AnsiblePatternsTest {
                             expected.valueStream().map(JsonNode::asString).toList());
             return 1;
         } catch (ProblemsException e) {
-            // A part that names nothing is refused here, where Ansible goes on with the others.
-            boolean emptyPart = String.valueOf(e.getMessage()).matches("(?s).*(lies outside|has no hosts).*");
+            // holdfast rejects a term that matches nothing, whereas Ansible continues with the other terms.
+            boolean emptyPart = String.valueOf(e.getMessage()).matches("(?s).*(is out of range|has no hosts).*");
             assertThat(expected.isString() || expected.isEmpty() || emptyPart)
                     .as("%s\nAnsible: %s\nhere: %s", what, expected, e.getMessage())
                     .isTrue();
@@ -84,11 +84,13 @@ final class AnsiblePatternsTest {
         }
     }
 
-    /** Groups two deep, in one branch three: beyond that Ansible's own order, which a subscript counts, varies. */
+    /**
+     * Nests groups two deep, and three in one branch. Beyond that, Ansible's order varies, and subscripts depend on it.
+     */
     private String inventory() {
         List<String> groups = new ArrayList<>(NAMES);
         Collections.shuffle(groups, random);
-        // A host in no group must not bear a group's name: Ansible then puts that group into ungrouped, by mistake.
+        // An ungrouped host must not have a group's name: Ansible then wrongly puts that group into ungrouped.
         StringBuilder text =
                 new StringBuilder("all:\n  hosts: {'").append(groups.get(5)).append("': , lonely: }\n  children:\n");
         for (String group : groups.subList(0, 3)) {

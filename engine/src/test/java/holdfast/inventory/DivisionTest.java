@@ -37,7 +37,7 @@ final class DivisionTest {
     }
 
     @Test
-    void everyHostHasOneShardAndTheShardsAreAboutEqual() {
+    void everyHostHasOneShardAndShardsAreBalanced() {
         assertThat(sizes(of(hosts(1000), 8)))
                 .allMatch(size -> size <= 131)
                 .satisfies(sizes -> assertThat(
@@ -49,7 +49,7 @@ final class DivisionTest {
     }
 
     @Test
-    void neitherTheOrderNorTheCaseOfNamesMatters() {
+    void orderAndCaseOfNamesDoNotMatter() {
         List<String> shuffled = new ArrayList<>(hosts(200));
         Collections.shuffle(shuffled, new Random(1));
         assertThat(of(shuffled, 5)).isEqualTo(of(hosts(200), 5));
@@ -65,7 +65,7 @@ final class DivisionTest {
     }
 
     @Test
-    void oneHostMoreMovesFewOthers() {
+    void addingHostMovesFewOthers() {
         for (int count : List.of(999, 1000, 1040)) {
             Map<String, Integer> before = of(hosts(count), 8).shards();
             Map<String, Integer> after = of(hosts(count + 1), 8).shards();
@@ -77,7 +77,7 @@ final class DivisionTest {
     }
 
     @Test
-    void aGroupOfTheInventoryStaysTogetherUnlessItIsMadeOfSmallerOnes() {
+    void groupStaysTogetherUnlessItHasSubgroups() {
         List<String> hosts = hosts(40);
         Division division = Division.of(
                 hosts,
@@ -95,7 +95,7 @@ final class DivisionTest {
     }
 
     @Test
-    void whatAScanFoundCountsMoreThanGroupsAndAHostThatIsNewJoinsItsGroup() {
+    void knownClustersOverrideGroupsAndNewHostJoinsItsGroup() {
         List<String> hosts = hosts(9);
         KnownClusters known =
                 new KnownClusters(Map.of("Pve1", "a", "Pve2", "a", "Pve3", "a"), Set.copyOf(hosts.subList(0, 8)));
@@ -112,7 +112,7 @@ final class DivisionTest {
     }
 
     @Test
-    void laterShardsGoByWhatTheFirstSaidAlsoForHostsThatItDidNotKnow() {
+    void storedAssignmentIsReusedAndCoversNewHosts() {
         Division first = of(hosts(50), 4);
         Division read = Division.read(first.text(), 4);
         assertThat(read).isEqualTo(first);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Ranges unfold as Ansible's do, and never to more than the limit. */
+/** Ranges expand as in Ansible, and never beyond the limit. */
 final class HostRangeTest {
 
     @ParameterizedTest
@@ -25,7 +25,7 @@ final class HostRangeTest {
         "r[1:2]n[a:b], r1na r1nb r2na r2nb",
         "pve1, pve1"
     })
-    void aRangeUnfolds(String pattern, String names) {
+    void rangeExpands(String pattern, String names) {
         assertThat(expand(pattern)).containsExactly(names.split(" "));
     }
 
@@ -38,10 +38,10 @@ final class HostRangeTest {
                 "pve[01:100] | f:1:4: the range [01:100] has leading zeros, so its start and end must have the same length, as in [01:16]",
                 "pve[1:c] | f:1:4: the range [1:c] must use two numbers or two letters, as in [01:16] or [a:f]",
                 "pve[1:9:0] | f:1:4: the range [1:9:0] requires a step of at least 1, as in [01:16:2]",
-                "pve[1:10001] | f:1:4: the range [1:10001] stands for more than 10000 hosts",
-                "a[1:101]b[1:101] | f:1:10: the range [1:101] stands for more than 10000 hosts",
+                "pve[1:10001] | f:1:4: the range [1:10001] expands to more than 10000 hosts",
+                "a[1:101]b[1:101] | f:1:10: the range [1:101] expands to more than 10000 hosts",
             })
-    void aRangeThatMakesNoSenseIsTold(String pattern, String message) {
+    void invalidRangeIsReported(String pattern, String message) {
         Problems problems = new Problems();
 
         assertThat(HostRange.expand(pattern, new Where("f", 1, 1), problems)).isEmpty();
@@ -49,7 +49,7 @@ final class HostRangeTest {
     }
 
     @Test
-    void aRangeHoldsEveryNumberFromItsStartToItsEnd() {
+    void rangeContainsEveryNumberFromStartToEnd() {
         Property.tries(1000).forAll(Gen.ints(0, 5000), Gen.ints(0, 5000), Gen.ints(1, 50), (from, size, step) -> {
             List<String> names = expand("n[%d:%d:%d]".formatted(from, from + size, step));
 
@@ -62,7 +62,7 @@ final class HostRangeTest {
     }
 
     @Test
-    void zerosAreKept() {
+    void leadingZerosArePreserved() {
         Property.tries(1000).forAll(Gen.ints(0, 99), Gen.ints(0, 99), (from, to) -> {
             Problems problems = new Problems();
             List<String> names = HostRange.expand("n[%03d:%03d]".formatted(from, to), new Where("f", 1, 1), problems);
@@ -73,7 +73,7 @@ final class HostRangeTest {
     }
 
     @Test
-    void nothingThrowsOrGrowsBeyondTheLimit() {
+    void expansionNeverThrowsOrExceedsLimit() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             assertThat(HostRange.expand("x[" + text + "]", new Where("f", 1, 1), new Problems())
                             .size())
@@ -82,7 +82,7 @@ final class HostRangeTest {
     }
 
     @Test
-    void theLargestNumbersDoNotOverflow() {
+    void largestNumbersDoNotOverflow() {
         assertThat(expand("n[999999990:999999999:999999999]")).containsExactly("n999999990");
     }
 

@@ -9,7 +9,7 @@ import holdfast.problem.Problems;
 import holdfast.text.Clean;
 import java.util.List;
 
-/** Any INI inventory gives hosts that hang together, and mistakes that can be shown. */
+/** Any INI inventory yields consistent hosts and groups, and printable errors. */
 public final class InventoryFuzz {
 
     private InventoryFuzz() {}
@@ -20,15 +20,15 @@ public final class InventoryFuzz {
         IniInventory.read("hosts", new String(data, UTF_8), draft, problems);
         draft.close();
         List<String> order = draft.byPrecedence();
-        require(order.containsAll(draft.groups.keySet()), "each group has its place");
+        require(order.containsAll(draft.groups.keySet()), "each group has a precedence");
         draft.hosts.forEach((name, host) -> {
-            require(!name.isBlank() && !name.startsWith("-"), "a host is no option");
+            require(!name.isBlank() && !name.startsWith("-"), "a host name does not look like an option");
             require(!host.groups.isEmpty(), "each host is in a group");
             require(draft.ancestors(host).contains(Draft.ALL), "each host is in all");
-            host.groups.forEach(group -> require(draft.find(group).hosts.contains(name), "a group knows its hosts"));
+            host.groups.forEach(group -> require(draft.find(group).hosts.contains(name), "a group lists its hosts"));
         });
         for (Problem problem : problems.list()) {
-            require(problem.toString().equals(Clean.line(problem.toString())), "a mistake can be shown");
+            require(problem.toString().equals(Clean.line(problem.toString())), "an error is printable");
         }
     }
 }

@@ -15,14 +15,14 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An inventory means what it means to Ansible. */
+/** Inventories are interpreted as Ansible interprets them. */
 final class InventoryTest {
 
     @TempDir
     Path dir;
 
     @Test
-    void variablesAreLaidOverEachOtherInAnsiblesOrder() throws IOException {
+    void variablePrecedenceMatchesAnsible() throws IOException {
         write("h.yml", """
                 all:
                   vars: {a: all, b: all, c: all, d: all, e: all, f: all, g: all}
@@ -51,7 +51,7 @@ final class InventoryTest {
     }
 
     @Test
-    void amongEqualsTheAlphabetDecidesAndThePriorityOverrulesIt() throws IOException {
+    void siblingGroupsAreOrderedByPriorityThenName() throws IOException {
         write("h.ini", """
                 [b]
                 p
@@ -99,7 +99,7 @@ final class InventoryTest {
     }
 
     @Test
-    void addressesOfBothKindsCanBeHosts() throws IOException {
+    void ipv4AndIpv6AddressesCanBeHosts() throws IOException {
         write("h.yml", "all: {hosts: {192.0.2.1: , '2001:db8::1': , '[2001:db8::2]:2222': , 'a:23': }}");
         Inventory inventory = load("h.yml");
 
@@ -111,7 +111,7 @@ final class InventoryTest {
     }
 
     @Test
-    void aDirectoryIsReadInOrderAndLeftoversAreIgnored() throws IOException {
+    void directoryIsReadInOrderAndBackupFilesAreIgnored() throws IOException {
         write("inv/01.yml", "all: {hosts: {a: {x: 1}}}");
         write("inv/02", "a x=2\nb\n");
         write("inv/sub/03", "c\n");
@@ -128,7 +128,7 @@ final class InventoryTest {
     }
 
     @Test
-    void anEmptyGroupIsWrittenWithItsKeysSoThatAnsibleDoesNotTakeItForAHost() throws IOException {
+    void emptyGroupIsWrittenWithHostsKey() throws IOException {
         write("h.yml", "all: {children: {web: {hosts: {a: }}}}");
 
         assertThat(load("h.yml").toAnsibleJson()).containsPattern("\"ungrouped\" : \\{\\s*\"hosts\" : \\[ ?\\]");
@@ -146,7 +146,7 @@ final class InventoryTest {
     }
 
     @Test
-    void theInventoryWinsOverTheCommandLineAndExtraVariablesOverBoth() throws IOException {
+    void extraVariablesOverrideInventoryWhichOverridesCommandLine() throws IOException {
         write("h.ini", "a ansible_user=inv ansible_become=no\nb\n");
         Login login = new Login(Optional.of("cli"), OptionalInt.empty(), Optional.empty(), true);
         Inventory inventory = load("h.ini");
@@ -166,7 +166,7 @@ final class InventoryTest {
     }
 
     @Test
-    void keysOfTheHomeDirectoryAreFound() throws IOException {
+    void tildeInKeyPathIsExpanded() throws IOException {
         write(
                 "h.yml",
                 "all: {hosts: {a: {ansible_ssh_private_key_file: ~/.ssh/id}, b: {ansible_private_key_file: k}}}");
@@ -178,7 +178,7 @@ final class InventoryTest {
     }
 
     @Test
-    void theOldSpellingsWorkAndLocalIsLocal() throws IOException {
+    void legacyVariableNamesAndLocalConnectionWork() throws IOException {
         write(
                 "h.ini",
                 "a ansible_ssh_host=192.0.2.1 ansible_ssh_port=23 ansible_ssh_user=u\nb ansible_connection=local\n");
@@ -191,7 +191,7 @@ final class InventoryTest {
     }
 
     @Test
-    void ignoredVariablesAreNoticedOnceAndPasswordsAreNeverShown() throws IOException {
+    void ignoredVariablesAreNotedOnceAndPasswordsAreHidden() throws IOException {
         write("h.ini", """
                 a ansible_python_interpreter=/x ansible_password=hunter2 db_token=t0ps3cret
                 b ansible_python_interpreter=/x ansible_become_password=hunter2 ansible_ssh_common_args='-J x'
@@ -201,17 +201,16 @@ final class InventoryTest {
 
         assertThat(inventory.notices().stream().map(notice -> notice.replace(dir + "/", "")))
                 .containsExactly(
-                        "host_vars/aa.yml belongs to no host of this inventory; did you mean \"a\"?",
-                        "passwords of the inventory are not used (ansible_become_password, ansible_password):"
-                                + " -k asks for the login's, -K for sudo's",
-                        "variables of Ansible that holdfast does not use: ansible_python_interpreter");
+                        "host_vars/aa.yml does not match any host in this inventory; did you mean \"a\"?",
+                        "ignoring passwords in the inventory (ansible_become_password, ansible_password): use -k to be prompted for the SSH password and -K for the sudo password",
+                        "ignoring unsupported Ansible variables: ansible_python_interpreter");
         assertThat(inventory.toAnsibleJson() + inventory.hosts() + inventory.notices())
                 .doesNotContain("hunter2", "t0ps3cret");
         assertThat(inventory.withheld()).containsExactly("ansible_become_password", "ansible_password", "db_token");
     }
 
     @Test
-    void theGraphIsAnsibles() throws IOException {
+    void graphMatchesAnsible() throws IOException {
         write("h.ini", "z\n[g]\na\n[h]\nb\n[p:children]\ng\nh\n");
 
         assertThat(load("h.ini").graph()).isEqualTo("""
@@ -227,7 +226,7 @@ final class InventoryTest {
     }
 
     @Test
-    void whatIsListedCanBeReadBackFromAProgram() throws IOException {
+    void listOutputRoundTripsThroughScript() throws IOException {
         write("h.yml", """
                 all:
                   hosts: {z: }
@@ -248,7 +247,7 @@ final class InventoryTest {
     }
 
     @Test
-    void aProgramWithoutMetaIsAskedForEachHost() throws IOException {
+    void scriptWithoutMetaIsCalledPerHost() throws IOException {
         program("inv", """
                 case $1 in
                 --list) echo '{"g": ["a", "b"], "h": {"children": ["g"], "vars": {"x": 1}}}' ;;
@@ -262,7 +261,7 @@ final class InventoryTest {
     }
 
     @Test
-    void aProgramThatFailsIsShownWithWhatItSaid() throws IOException {
+    void failingScriptIsReportedWithItsOutput() throws IOException {
         program("inv", "printf 'no \\033[31mcredentials\\n' >&2; exit 3\n");
         program("inv2", "echo '{\"g\": '\n");
         write("inv3", "#!/bin/sh\n");
@@ -273,7 +272,7 @@ final class InventoryTest {
     }
 
     @Test
-    void aPatternMayStandInAFile() throws IOException {
+    void patternCanBeReadFromFile() throws IOException {
         Path limit = write("limit", "# those that failed\na\n\nb # this too\n");
 
         assertThat(Inventory.load(List.of("a,b,c")).select("@" + limit + ":!b"))
@@ -282,7 +281,7 @@ final class InventoryTest {
     }
 
     @Test
-    void encryptedFilesAreLeftOutWithANotice() throws IOException {
+    void encryptedFilesAreSkippedWithNotice() throws IOException {
         write("h.ini", "a\n");
         write("group_vars/all/vault.yml", "$ANSIBLE_VAULT;1.1;AES256\n6162\n");
         write("group_vars/all/main.yml", "ansible_user: ops\n");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every mistake in an inventory has one clear message with its place, and nothing unsafe gets through. */
+/** Every inventory error has one clear message with its location, and no unsafe value is accepted. */
 final class MistakesTest {
 
     @TempDir
@@ -37,21 +37,21 @@ final class MistakesTest {
                 "`all: {hosts: {p: {ansible_become_user: ops}}}` | `h.yml:1:40: ansible_become_user must be root (the only user holdfast supports), not \"ops\"`",
                 "`all: {hosts: {p: {ansible_connection: docker}}}` | `h.yml:1:39: ansible_connection must be ssh or local, not \"docker\"`",
                 "`all: {hosts: {p: {ansible_become: maybe}}}` | `h.yml:1:35: ansible_become must be true or false, not \"maybe\"`",
-                "`all: {hosts: {'p;reboot': }}` | `h.yml:1:15: \"p;reboot\" must be RULE; a range is written pve[01:16]`",
-                "`all: {hosts: {10.0.0.300: }}` | `h.yml:1:15: \"10.0.0.300\" must be RULE; a range is written pve[01:16]`",
+                "`all: {hosts: {'p;reboot': }}` | `h.yml:1:15: \"p;reboot\" must be RULE; write a range as pve[01:16]`",
+                "`all: {hosts: {10.0.0.300: }}` | `h.yml:1:15: \"10.0.0.300\" must be RULE; write a range as pve[01:16]`",
                 "`all: {hosts: {p: , p: }}` | `h.yml:1:20: the key \"p\" is listed twice: first on line 1`",
-                "`all: {hosts: [p]}` | `h.yml:1:14: hosts is a map: write each name with a colon and no dash, such as \"pve1:\", not a list`",
-                "`all: {host: {p: }}` | `h.yml:1:7: \"host\" is not part of a group: it can be hosts, children or vars; did you mean \"hosts\"?`",
-                "`all: {children: {a: {children: {b: {children: {a: }}}}}, hosts: {p: }}` | `h.yml:1:48: the groups go round in a circle: b → a → b; remove one of these children`",
-                "`all: {children: {a: {children: {a: }}}, hosts: {p: }}` | `h.yml:1:33: the groups go round in a circle: a → a; remove one of these children`",
+                "`all: {hosts: [p]}` | `h.yml:1:14: hosts must be a map (each name with a colon and no dash, such as \"pve1:\"), not a list`",
+                "`all: {host: {p: }}` | `h.yml:1:7: \"host\" is not a valid group key: expected hosts, children or vars; did you mean \"hosts\"?`",
+                "`all: {children: {a: {children: {b: {children: {a: }}}}}, hosts: {p: }}` | `h.yml:1:48: the groups form a cycle: b → a → b; remove one of these child entries`",
+                "`all: {children: {a: {children: {a: }}}, hosts: {p: }}` | `h.yml:1:33: the groups form a cycle: a → a; remove one of these child entries`",
                 "`all: {hosts: {p: {holdfast: {sshd: {rootlogin: no}}}}}` | `h.yml:1:37: unknown key holdfast.sshd.rootlogin; did you mean root_login?`",
-                "`all: {hosts: {p: {holdfast: x}}}` | `h.yml:1:29: holdfast is a map of keys such as sshd:, not text`",
-                "`all: {hosts: {p: 3}}` | `h.yml:1:18: the variables of the host p must be a map of names and values, not a whole number`",
-                "`plugin: aws_ec2` | `h.yml:1:1: this configures an inventory plugin`",
-                "`[p]` | `h.yml:1:1: an inventory is a map of groups such as all:, not a list`",
+                "`all: {hosts: {p: {holdfast: x}}}` | `h.yml:1:29: holdfast must be a map with keys such as 'sshd', not text`",
+                "`all: {hosts: {p: 3}}` | `h.yml:1:18: variables of host p must be a map of names and values, not an integer`",
+                "`plugin: aws_ec2` | `h.yml:1:1: inventory plugins can only be run by Ansible`",
+                "`[p]` | `h.yml:1:1: an inventory must be a map of groups such as \"all:\", not a list`",
                 "`all:` | `h.yml: the inventory is empty: add at least one host under \"hosts:\"`",
             })
-    void aMistakeInYamlIsTold(String yaml, String message) throws IOException {
+    void yamlErrorIsReported(String yaml, String message) throws IOException {
         String expected = message.replace("RULE", Draft.HOST_RULE);
 
         assertThat(mistakes("h.yml", yaml)).startsWith(expected);
@@ -62,19 +62,19 @@ final class MistakesTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "`[g]\\np\\np` | `h.ini:3:1: the host p stands in the group g twice: first on line 2`",
-                "`[g]\\np oops` | `h.ini:2:3: after the host's name comes key=value, not \"oops\"`",
+                "`[g]\\np\\np` | `h.ini:3:1: host p is listed in group g twice: first on line 2`",
+                "`[g]\\np oops` | `h.ini:2:3: expected key=value after the host name, got \"oops\"`",
                 "`[g]\\np a=\"b` | `h.ini:2:1: the quote \") on this line`",
-                "`[g]\\np\\n[h:children]\\ngg` | `h.ini:4:1: there is no group gg; did you mean \"g\"?; a group begins with [gg]`",
-                "`[g]\\np\\n[x:vars]\\na=1` | `h.ini:3:2: there is no group x; did you mean \"g\"?; a group begins with [x]`",
-                "`[g:var]\\np` | `h.ini:1:1: [g:var] is not a section: it can be [g], [g:children] or [g:vars]; did you mean \"vars\"?`",
+                "`[g]\\np\\n[h:children]\\ngg` | `h.ini:4:1: undefined group gg; did you mean \"g\"?; define it with [gg]`",
+                "`[g]\\np\\n[x:vars]\\na=1` | `h.ini:3:2: undefined group x; did you mean \"g\"?; define it with [x]`",
+                "`[g:var]\\np` | `h.ini:1:1: [g:var] is not a valid section: expected [g], [g:children] or [g:vars]; did you mean \"vars\"?`",
                 "`[a b]\\np` | `h.ini:1:1: \"[a b]\" is not a valid section header: use [group] or [group:vars]`",
-                "`[g]\\np\\n[g:vars]\\nansible_user ops` | `h.ini:4:1: under [g:vars] each line is key=value`",
-                "`p ansible_user='o p'` | `h.ini:1:16: ansible_user must be a user's name`",
-                "`p\\n[all:vars]\\nansible_user = \"a\\\\nb\"` | `h.ini:3:16: ansible_user must be a user's name`",
-                "`[a:children]\\nb\\n[b:children]\\na\\n[c]\\np` | `h.ini:4:1: the groups go round in a circle: b → a → b; remove one of these children`",
+                "`[g]\\np\\n[g:vars]\\nansible_user ops` | `h.ini:4:1: each line under [g:vars] must be key=value`",
+                "`p ansible_user='o p'` | `h.ini:1:16: ansible_user must be a user name`",
+                "`p\\n[all:vars]\\nansible_user = \"a\\\\nb\"` | `h.ini:3:16: ansible_user must be a user name`",
+                "`[a:children]\\nb\\n[b:children]\\na\\n[c]\\np` | `h.ini:4:1: the groups form a cycle: b → a → b; remove one of these child entries`",
             })
-    void aMistakeInIniIsTold(String ini, String message) throws IOException {
+    void iniErrorIsReported(String ini, String message) throws IOException {
         assertThat(mistakes(
                         "h.ini",
                         ini.replace("\\\\n", "\u0001").replace("\\n", "\n").replace("\u0001", "\\n")))
@@ -82,7 +82,7 @@ final class MistakesTest {
     }
 
     @Test
-    void allMistakesOfAllFilesAreToldAtOnce() throws IOException {
+    void errorsInAllFilesAreReportedTogether() throws IOException {
         Files.writeString(dir.resolve("policy.yml"), "sshd: {rootlogin: no}\n");
         Files.createDirectory(dir.resolve("host_vars"));
         Files.writeString(dir.resolve("host_vars/p.yml"), "ansible_port: 99999\n");
@@ -100,33 +100,33 @@ final class MistakesTest {
     }
 
     @Test
-    void aMistakeInAGroupIsToldOnceHoweverManyHostsItHas() throws IOException {
+    void groupErrorIsReportedOnceForAllHosts() throws IOException {
         assertThat(mistakes("h.ini", "[g]\np[1:500]\n[g:vars]\nansible_user=-x\n")
                         .lines())
                 .hasSize(1);
     }
 
     @Test
-    void missingSourcesAreTold() {
+    void missingSourceIsReported() {
         assertThat(fails(List.of("/nowhere/hosts")))
                 .isEqualTo(
                         "/nowhere/hosts: no such inventory file or directory; for a host list, add a trailing comma: \"/nowhere/hosts,\"");
     }
 
     @Test
-    void unknownPatternsAreTold() {
+    void unmatchedPatternIsReported() {
         Inventory inventory = Inventory.load(List.of("pve1,pve2,"));
 
         assertThat(catchThrowableOfType(ProblemsException.class, () -> inventory.select("pvee1")))
                 .hasMessage("--limit: no host or group matches \"pvee1\"; did you mean \"pve1\"?");
         assertThat(catchThrowableOfType(ProblemsException.class, () -> inventory.select("all:!all")))
-                .hasMessage("--limit: the pattern \"all:!all\" selects no host");
+                .hasMessage("--limit: the pattern \"all:!all\" matches no hosts");
         assertThat(catchThrowableOfType(ProblemsException.class, () -> inventory.select("@/nowhere")))
                 .hasMessage("/nowhere: no such file");
     }
 
     @Test
-    void noValueBringsControlCharactersOrALeadingDashIntoATarget() {
+    void targetNeverContainsControlCharactersOrLeadingDash() {
         Property.tries(500).forAll(values(), value -> {
             String quoted = "\""
                     + value.codePoints()
@@ -169,7 +169,7 @@ final class MistakesTest {
     }
 
     @Test
-    void noTextThrowsAnythingButProblems() {
+    void arbitraryTextThrowsOnlyProblemsException() {
         Property.tries(300).forAll(texts(), text -> {
             Path temporary = Files.createTempDirectory("inv");
             try {
@@ -226,10 +226,9 @@ final class MistakesTest {
     }
 
     @Test
-    void hugeLinesAreRefusedQuickly() throws IOException {
+    void hugeLinesAreRejectedQuickly() throws IOException {
         assertThat(mistakes("a.ini", "[a]".repeat(300_000))).startsWith("a.ini:1:1: ");
-        assertThat(mistakes("b.ini", "p" + "[a]".repeat(300_000) + "x"))
-                .startsWith("b.ini:1:1: a host's name is longer");
+        assertThat(mistakes("b.ini", "p" + "[a]".repeat(300_000) + "x")).startsWith("b.ini:1:1: a host name is longer");
         assertThat(mistakes("c.ini", "p ansible_host=" + ":".repeat(1_000_000))).startsWith("c.ini:1:16: ansible_host");
         assertThat(mistakes("d.ini", "[g]\np\n[g:vars]\nansible_user='" + "\\x".repeat(500_000) + "'\n"))
                 .startsWith("d.ini:4:14: ansible_user");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Patterns select what Ansible's would, and say so when they select nothing. */
+/** Patterns select the same hosts as in Ansible, and a pattern that matches nothing is reported. */
 final class PatternsTest {
 
     private static final List<String> HOSTS = List.of("a1", "a2", "b1", "b2", "c1", "2001:db8::1");
@@ -62,7 +62,7 @@ final class PatternsTest {
                 "!2001:db8::1 | a1 a2 b1 b2 c1",
                 "a1 , b2 | a1 b2",
             })
-    void aPatternSelects(String pattern, String expected) {
+    void patternSelectsHosts(String pattern, String expected) {
         Problems problems = new Problems();
         Set<String> selected = patterns(problems).select(pattern);
 
@@ -80,12 +80,12 @@ final class PatternsTest {
                 "zzzz* | `--limit: no host or group matches \"zzzz*\"`",
                 "b[1] | `--limit: no host or group matches \"b\"; did you mean \"b1\"?`",
                 "prod:&eu,c1 | `--limit: no host or group matches \"prod:&eu\": do not mix colons and commas as separators`",
-                "prod[3] | `--limit: \"prod[3]\" lies outside: prod has 3 hosts, [0] to [2]`",
+                "prod[3] | `--limit: \"prod[3]\" is out of range: prod has 3 hosts, [0] to [2]`",
                 "none | `--limit: the group none has no hosts`",
-                "~[ | `--limit: \"~[\" is not a regular expression: Unclosed character class`",
+                "~[ | `--limit: \"~[\" is not a valid regular expression: Unclosed character class`",
                 "prod:! | `--limit: empty pattern: \"!\" and \"&\" must be followed by a name`",
             })
-    void whatNamesNothingIsTold(String pattern, String message) {
+    void unmatchedTermIsReported(String pattern, String message) {
         Problems problems = new Problems();
         var unused = patterns(problems).select(pattern);
 
@@ -95,7 +95,7 @@ final class PatternsTest {
     record Term(char sign, String group) {}
 
     @Test
-    void theAlgebraIsThatOfSets() {
+    void operatorsFollowSetAlgebra() {
         Property.tries(1000).forAll(terms(), terms -> {
             List<String> text = new ArrayList<>();
             Set<String> model = new LinkedHashSet<>();
@@ -146,7 +146,7 @@ final class PatternsTest {
     }
 
     @Test
-    void theColonsOfAnAddressDoNotPartTerms() {
+    void colonsInIpv6AddressDoNotSplitTerms() {
         assertThat(Patterns.split("a:b[1:3]:!2001:db8::1")).hasSizeGreaterThan(2);
         assertThat(Patterns.split("fe80::1,[2001:db8::2],x")).containsExactly("fe80::1", "2001:db8::2", "x");
     }

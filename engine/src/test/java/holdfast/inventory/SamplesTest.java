@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The samples that the documentation points to can be used as they are. */
+/** The sample inventories in the documentation work unmodified. */
 final class SamplesTest {
 
     private static final Path SAMPLES = Path.of("../inventories");
 
     @Test
-    void oneNodeIsOneNode() {
+    void singleNodeSampleLoads() {
         Inventory inventory = load("one-node.yml");
 
         assertThat(inventory.hosts())
@@ -24,7 +24,7 @@ final class SamplesTest {
     }
 
     @Test
-    void theClusterMergesTheMapOfAGroupWithThatOfAHost() {
+    void clusterSampleMergesGroupAndHostPolicy() {
         Inventory inventory = load("three-node-cluster.yml");
 
         Host pve3 = inventory.host("pve3").orElseThrow();
@@ -36,7 +36,7 @@ final class SamplesTest {
     }
 
     @Test
-    void theFleetHasGroupsRangesAndVariablesInFiles() {
+    void fleetSampleHasGroupsRangesAndVariableFiles() {
         Inventory inventory = load("fleet");
 
         assertThat(inventory.hosts()).hasSize(7);
@@ -55,7 +55,7 @@ final class SamplesTest {
     }
 
     @Test
-    void thePolicyExampleGoesOverItsProfile() {
+    void policyExampleOverridesItsProfile() {
         Inventory inventory = Inventory.load(
                 List.of(SAMPLES.resolve("one-node.yml").toString()),
                 List.of(),

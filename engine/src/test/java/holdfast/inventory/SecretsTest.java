@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an inventory keeps encrypted is used, and shown to nobody. */
+/** Encrypted inventory values are used but never shown. */
 final class SecretsTest {
 
-    /** By {@code ansible-vault encrypt_string}: s3cret. */
+    /** Created by {@code ansible-vault encrypt_string}: s3cret. */
     private static final String SEALED_WORD = """
         !vault |
           $ANSIBLE_VAULT;1.1;AES256
@@ -32,7 +32,7 @@ final class SecretsTest {
           6233
         """;
 
-    /** By {@code ansible-vault encrypt}: a server of times that is none, hunter2 x. */
+    /** Created by {@code ansible-vault encrypt}: the invalid time server "hunter2 x". */
     private static final String SEALED_POLICY = """
         $ANSIBLE_VAULT;1.1;AES256
         39323862316463333530313834636435646134623233646538353932303766373362656236353563
@@ -43,7 +43,7 @@ final class SecretsTest {
         3232613435336535616136343264326236623939303865346135
         """;
 
-    /** By {@code ansible-vault encrypt}: an inventory with the host hunter2/x!y$z. */
+    /** Created by {@code ansible-vault encrypt}: an inventory with the host hunter2/x!y$z. */
     private static final String SEALED_HOST = """
         $ANSIBLE_VAULT;1.1;AES256
         62306339376230346232656434343961383965666530383634316638376130633863336132393932
@@ -83,7 +83,7 @@ final class SecretsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ansible_ssh_args", "ansible_ssh_common_args", "ansible_ssh_extra_args"})
-    void argumentsForSshKnowThatASecretWentIntoThem(String variable) throws IOException {
+    void sshArgumentsDerivedFromSecretAreMarkedSecret(String variable) throws IOException {
         Path file = Files.writeString(
                 dir.resolve("h.yml"),
                 "all:\n  hosts:\n    pve1: {%s: 'x {{ sshpw }}'}\n    pve2: {%s: '-4'}\n  vars:\n    sshpw: %s"
@@ -102,7 +102,7 @@ final class SecretsTest {
     }
 
     @Test
-    void whatTheTextOfAnEncryptedFileMeansIsToldByItsPlaceToo() throws IOException {
+    void invalidValueInEncryptedFileIsReportedByLocationOnly() throws IOException {
         Files.createDirectory(dir.resolve("group_vars"));
         Files.writeString(dir.resolve("group_vars/all.yml"), SEALED_POLICY);
         Path hosts = Files.writeString(dir.resolve("hosts.yml"), "all: {hosts: {pve1: }}");
@@ -113,7 +113,7 @@ final class SecretsTest {
             assertThat(said(load(file)))
                     .isNotEmpty()
                     .noneMatch(text -> text.contains("hunter2"))
-                    .anyMatch(text -> text.matches(".*\\.yml:1:\\d+: cannot be read; the line is encrypted.*"));
+                    .anyMatch(text -> text.matches(".*\\.yml:1:\\d+: invalid line in an encrypted file.*"));
         }
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What nobody selects is no reason to refuse; what is selected and cannot be used is told of that host alone. */
+/** Errors in hosts that are not selected are ignored. A selected host that is unusable affects only that host. */
 final class SelectionTest {
 
     private static final String FLEET = """
@@ -59,7 +59,7 @@ final class SelectionTest {
                 "{ansible_port: 22, ansible_port: 23} | h.yml:9:35: the key \"ansible_port\" is listed twice: first on line 9",
                 "{ansible_host: 192.0.2.1}\\n        other: {ansible_host: 192.0.2.2} | h.yml:10:9: the key \"other\" is listed twice: first on line 9",
             })
-    void aHostThatCannotBeUsedIsToldOfThatHostAlone(String vars, String why) throws IOException {
+    void unusableHostDoesNotAffectOthers(String vars, String why) throws IOException {
         Inventory inventory = load(FLEET.formatted(vars.replace("\\n", "\n")));
 
         assertThat(inventory.select("pve")).extracting(Host::unusable).containsOnly(Optional.empty());
@@ -87,7 +87,7 @@ final class SelectionTest {
                 "\\n        'a b': | h.yml:10:9: \"a b\" must be a host name",
                 "{holdfast: {profile: baseline, profile: enhanced}} | h.yml:9:47: the key \"profile\" is listed twice",
             })
-    void whatAPersonHasToMendIsToldOnlyWhereItIsSelected(String vars, String why) throws IOException {
+    void hostErrorIsReportedOnlyIfHostIsSelected(String vars, String why) throws IOException {
         Inventory inventory = load(FLEET.formatted(vars.replace("\\n", "\n")));
 
         assertThat(inventory.select("pve")).hasSize(2);
@@ -106,13 +106,12 @@ final class SelectionTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "dc1/racks: {hosts: {web1: }} | \"dc1/racks\" cannot be a group's name",
-                "..: {hosts: {web1: }} | \"..\" cannot be a group's name",
-                ".: {hosts: {web1: }} | \".\" cannot be a group's name",
-                "web: {hosts: {web1: }, vars: {ansible_group_priority: high}} | ansible_group_priority must be a whole"
-                        + " number",
+                "dc1/racks: {hosts: {web1: }} | \"dc1/racks\" is not a valid group name",
+                "..: {hosts: {web1: }} | \"..\" is not a valid group name",
+                ".: {hosts: {web1: }} | \".\" is not a valid group name",
+                "web: {hosts: {web1: }, vars: {ansible_group_priority: high}} | ansible_group_priority must be an integer",
             })
-    void whatIsWrongWithAGroupIsToldWhereItIsMeant(String group, String why) throws IOException {
+    void groupErrorIsReportedOnlyIfGroupIsSelected(String group, String why) throws IOException {
         Files.createDirectories(dir.resolve("group_vars"));
         Files.writeString(dir.resolve("group_vars/pve.yml"), "ansible_user: ops\n");
         Files.writeString(dir.resolve("all.yml"), "ansible_host: stray\n");
@@ -130,7 +129,7 @@ final class SelectionTest {
     }
 
     @Test
-    void aNameLeadsToNoFileOutsideOfItsDirectory() throws IOException {
+    void nameCannotEscapeVariableDirectory() throws IOException {
         Files.createDirectories(dir.resolve("group_vars"));
         Files.createDirectories(dir.resolve("host_vars"));
         Files.writeString(dir.resolve("group_vars/web.yml"), "ansible_user: ops\n");
@@ -142,7 +141,7 @@ final class SelectionTest {
     }
 
     @Test
-    void aFleetMayHaveAnyNumberOfVariableFiles() throws IOException {
+    void numberOfVariableFilesIsUnlimited() throws IOException {
         Files.createDirectories(dir.resolve("host_vars"));
         for (int i = 0; i <= 1000; i++) {
             Files.writeString(dir.resolve("host_vars/pve%d.yml".formatted(i)), "ansible_user: ops\n");
@@ -154,7 +153,7 @@ final class SelectionTest {
     }
 
     @Test
-    void aMisspeltPartOfAGroupIsToldWhereTheGroupIsMeant() throws IOException {
+    void misspelledGroupKeyIsReportedIfGroupIsSelected() throws IOException {
         Inventory inventory = load("all: {children: {pve: {hosts: {pve1: }}, web: {host: {web1: }}}}");
 
         assertThat(inventory.select("pve")).hasSize(1);
@@ -178,28 +177,28 @@ final class SelectionTest {
                 "prod:!canary | hosts: {c: }, children: {new: {hosts: {b: }}}, children: ",
                 "canary | hosts: {c: }, hosts: ",
             })
-    void whatAMistakeHidesIsToldWhereverItCouldBeMeant(String pattern, String canary) throws IOException {
+    void errorThatCouldAffectSelectionIsReported(String pattern, String canary) throws IOException {
         Inventory inventory = load("all: {children: {prod: {hosts: {a: , b: }}, canary: {%s}}}".formatted(canary));
 
         assertThat(catchThrowableOfType(ProblemsException.class, () -> inventory.select(pattern)))
                 .hasMessageMatching(
-                        "(?s).*h.yml:1:\\d+: (\"host\" is not part of a group|the key .* is listed twice).*");
+                        "(?s).*h.yml:1:\\d+: (\"host\" is not a valid group key|the key .* is listed twice).*");
         assertThat(inventory.select("prod:!a")).hasSize(1);
     }
 
     @Test
-    void anOrdinaryVariableThatStandsTwiceIsANote() throws IOException {
+    void duplicateOrdinaryVariableIsOnlyNoted() throws IOException {
         Inventory inventory = load(FLEET.formatted("{app: 1, app: 2}"));
 
         assertThat(inventory.select()).extracting(Host::unusable).containsOnly(Optional.empty());
         assertThat(inventory.notices())
                 .singleElement()
                 .asString()
-                .endsWith("the key \"app\" is listed twice: first on line 9; the last one counts");
+                .endsWith("the key \"app\" is listed twice: first on line 9; using the last value");
     }
 
     @Test
-    void twoNamesOfOneSettingThatDisagreeAreTold() throws IOException {
+    void conflictingAliasesAreReported() throws IOException {
         Inventory inventory = load("""
             all:
               hosts:
@@ -211,7 +210,7 @@ final class SelectionTest {
         assertThat(inventory.notices())
                 .singleElement()
                 .asString()
-                .startsWith("ansible_host and ansible_ssh_host say different things, first for pve2");
+                .startsWith("ansible_host and ansible_ssh_host have different values (first seen for host pve2)");
     }
 
     @Test
@@ -239,7 +238,7 @@ final class SelectionTest {
     }
 
     @Test
-    void theDirectoryOfAProgramIsThatOfItsFile() throws IOException {
+    void inventoryDirOfScriptIsItsDirectory() throws IOException {
         Path program = Files.writeString(dir.resolve("fleet"), """
             #!/bin/sh
             echo '{"pve": {"hosts": ["pve1"], "vars": {"ansible_ssh_private_key_file": "{{ inventory_dir }}/key"}}}'
@@ -252,7 +251,7 @@ final class SelectionTest {
     }
 
     @Test
-    void whatIsMarkedAsUnsafeStaysSoForAnsible() throws IOException {
+    void unsafeTagIsPreservedForAnsible() throws IOException {
         assertThat(load("all: {hosts: {pve1: {a: !unsafe '{{ x }}', b: !unsafe plain}}}")
                         .toAnsibleJson())
                 .containsPattern("\"a\" : \\{\\s*\"__ansible_unsafe\" : \"\\{\\{ x }}\"")
@@ -278,7 +277,7 @@ final class SelectionTest {
                 "ansible_ssh_host_key_rsa_public",
                 "way",
             })
-    void noDefaultHidesWhatOnlyAnsibleHas(String expression) throws IOException {
+    void defaultDoesNotHideAnsibleOnlyVariable(String expression) throws IOException {
         Host host =
                 load("all: {hosts: {pve1: {ansible_host: \"{{ %s | default('192.0.2.99') }}\", way: '{{ hostvars }}'}}}"
                                 .formatted(expression))
@@ -296,7 +295,7 @@ final class SelectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"gone", "ansible_user", "ansible_ssh_port", "ansible_winrm_port", "ansible_ssh_timeout"})
-    void aDefaultStandsForWhatAnInventoryLeavesOpen(String variable) throws IOException {
+    void defaultReplacesUndefinedVariable(String variable) throws IOException {
         assertThat(load("all: {hosts: {pve1: {ansible_host: \"{{ %s | default('192.0.2.99') }}\"}}}"
                                 .formatted(variable))
                         .hosts()
@@ -307,28 +306,30 @@ final class SelectionTest {
     }
 
     @Test
-    void aTemplateThatNeedsItselfIsTold() throws IOException {
+    void circularTemplateIsReported() throws IOException {
         Host host = load("all: {vars: {a: '{{ b }}', b: '{{ a }}', ansible_host: '{{ a }}'}, hosts: {pve1: }}")
                 .hosts()
                 .getFirst();
 
-        assertThat(host.unusable().orElse("")).endsWith("ansible_host is a template that needs itself: a → b → a");
+        assertThat(host.unusable().orElse(""))
+                .endsWith("ansible_host is a template with a circular reference: a → b → a");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"{{ v%1$d }}{{ v%1$d }}", "{{ v%1$d | default('') | lower }}{{ v%1$d }}x", "{{ v%1$d }}"})
-    void templatesThatMultiplyOrGoOnAndOnComeToAnEnd(String template) throws IOException {
+    void deeplyChainedTemplatesAreRejected(String template) throws IOException {
         StringBuilder yaml = new StringBuilder("all: {hosts: {pve1: }, vars: {ansible_user: '{{ v0 }}', v5000: ops");
         for (int i = 0; i < 5000; i++) {
             yaml.append(", v%d: \"%s\"".formatted(i, template.formatted(i + 1)));
         }
         Host host = load(yaml + "}}").hosts().getFirst();
 
-        assertThat(host.unusable().orElse("")).contains("is a template that needs more than 100 others");
+        assertThat(host.unusable().orElse(""))
+                .contains("is a template with more than 100 levels of variable references");
     }
 
     @Test
-    void aTemplateMakesNoMoreTextThanAnybodyNeeds() throws IOException {
+    void templateOutputIsLimited() throws IOException {
         StringBuilder yaml = new StringBuilder("all: {hosts: {pve1: }, vars: {ansible_user: '{{ v0 }}', v60: ops");
         for (int i = 0; i < 60; i++) {
             yaml.append(", v%d: '{{ v%d }}{{ v%d }}'".formatted(i, i + 1, i + 1));
@@ -353,7 +354,7 @@ final class SelectionTest {
                 "ansible_port: '{{ lookup(\"env\", \"API_TOKEN\") }}' | ansible_port must be a number from 1 to 65535",
                 "ansible_connection: '{{ db_password }}' | ansible_connection must be ssh or local",
             })
-    void whatATemplateMakesOfASecretIsShownToNobody(String variable, String rule) throws IOException {
+    void valueDerivedFromSecretIsNeverShown(String variable, String rule) throws IOException {
         Path file = Files.writeString(
                 dir.resolve("h.yml"),
                 "all: {hosts: {pve1: }, vars: {db_password: hunter2, other: '{{ db_password }}', %s}}"
@@ -369,7 +370,7 @@ final class SelectionTest {
     }
 
     @Test
-    void theInventoryThenTheCommandLineThenAnsibleCfgDecidesWhoLogsIn() throws IOException {
+    void loginPrecedenceIsInventoryThenCommandLineThenAnsibleCfg() throws IOException {
         AnsibleConfig ansible = new AnsibleConfig(
                 Optional.empty(),
                 List.of(),
@@ -408,7 +409,7 @@ final class SelectionTest {
         assertThat(inventory.hosts().getLast().target(Login.NONE).user()).contains("cfg");
     }
 
-    /** By {@code ansible-vault encrypt}: a user, a port, and a note that nobody should see. */
+    /** Created by {@code ansible-vault encrypt}: a user, a port and a secret note. */
     private static final String SEALED_FILE = """
         $ANSIBLE_VAULT;1.1;AES256
         65383964363032636561636465373635366164313331316162373139646531646637346134306565
@@ -421,7 +422,7 @@ final class SelectionTest {
         """;
 
     @Test
-    void encryptedValuesAndFilesAreOpenedAndShownToNobody() throws IOException {
+    void encryptedValuesAndFilesAreDecryptedButNeverShown() throws IOException {
         Files.createDirectories(dir.resolve("group_vars/all"));
         Files.writeString(dir.resolve("group_vars/all/vault.yml"), SEALED_FILE);
         Path file = Files.writeString(dir.resolve("h.yml"), """
@@ -467,7 +468,10 @@ final class SelectionTest {
                         "ansible_port must be a number from 1 to 65535, not the configured value (hidden because it is secret)");
     }
 
-    /** By {@code ansible-vault encrypt}: a password that is no YAML without quotes, and one with a blank in an INI file. */
+    /**
+     * Created by {@code ansible-vault encrypt}: a password that is invalid YAML without quotes, and one with a space in
+     * an INI file.
+     */
     private static final String SEALED_YAML = """
         $ANSIBLE_VAULT;1.1;AES256
         64356232623164386132666564383735636464326533303137313632613732333037626264313430
@@ -488,7 +492,7 @@ final class SelectionTest {
 
     @ParameterizedTest
     @CsvSource({"group_vars/all.yml, 1:14", "d/more.yml, 1:14", "more.yml, 1:14", "more, 1:21"})
-    void whatIsWrongWithTheTextOfAnEncryptedFileIsToldByItsPlace(String name, String place) throws IOException {
+    void syntaxErrorInEncryptedFileIsReportedByLocationOnly(String name, String place) throws IOException {
         Path file = dir.resolve(name);
         Files.createDirectories(file.resolveSibling("x"));
         Files.writeString(file, place.equals("1:14") ? SEALED_YAML : SEALED_INI);
@@ -508,11 +512,11 @@ final class SelectionTest {
         }
         assertThat(said)
                 .noneMatch(text -> text.contains("hunter2"))
-                .anyMatch(text -> text.contains(place + ": cannot be read; the line is encrypted"));
+                .anyMatch(text -> text.contains(place + ": invalid line in an encrypted file"));
     }
 
     @Test
-    void variablesBesideThePlaybooksAreLaidOverThoseBesideTheInventory() throws IOException {
+    void playbookVariablesOverrideInventoryVariables() throws IOException {
         Path inventory = Files.createDirectories(dir.resolve("inventory/group_vars"));
         Files.createDirectories(dir.resolve("group_vars"));
         Path hosts = Files.writeString(dir.resolve("inventory/hosts"), "[pve]\npve1\n");
@@ -544,7 +548,7 @@ final class SelectionTest {
     }
 
     @Test
-    void aHostThatStandsTwiceIsUsedWhereBothLinesAgree() throws IOException {
+    void duplicateHostIsUsableIfBothLinesAgree() throws IOException {
         Path agreed = Files.writeString(dir.resolve("a"), "[pve]\npve1 ansible_port=23 a=1\npve1 a=2\n");
         Path disputed = Files.writeString(dir.resolve("b"), "[pve]\npve1 ansible_port=23\npve1 ansible_port=24\n");
 
@@ -552,17 +556,17 @@ final class SelectionTest {
 
         assertThat(inventory.select()).extracting(Host::unusable).containsOnly(Optional.empty());
         assertThat(catchThrowableOfType(ProblemsException.class, inventory::strict))
-                .hasMessageContaining("a:3:1: the host pve1 stands in the group pve twice: first on line 2");
+                .hasMessageContaining("a:3:1: host pve1 is listed in group pve twice: first on line 2");
         assertThat(Inventory.load(List.of(disputed.toString()))
                         .select()
                         .getFirst()
                         .unusable()
                         .orElse(""))
-                .contains("b:3:1: the host pve1 stands in the group pve twice");
+                .contains("b:3:1: host pve1 is listed in group pve twice");
     }
 
     @Test
-    void theReasonNamesTheVariableThatCannotBeHad() throws IOException {
+    void reasonNamesUnavailableVariable() throws IOException {
         Host host = load("""
                         all:
                           vars:
@@ -580,7 +584,7 @@ final class SelectionTest {
     }
 
     @Test
-    void whatAnsibleMarksInJsonIsWhatItIsInYaml() throws IOException {
+    void jsonMarkersAreEquivalentToYamlTags() throws IOException {
         Path file = Files.writeString(
                 dir.resolve("h.json"),
                 "{\"all\": {\"hosts\": {\"pve1\": {\"ansible_host\": {\"__ansible_vault\": \"$ANSIBLE_VAULT;1.1;AES256\"}, \"ansible_user\": {\"__ansible_unsafe\": \"ops\"}}}}}");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Inventory directories and programs as people have them. */
+/** Inventory directories and scripts as found in real projects. */
 final class SourcesTest {
 
     @TempDir
@@ -50,7 +50,7 @@ final class SourcesTest {
     }
 
     @Test
-    void whatIsNoInventoryIsLeftOutWithOneNoteEach() throws IOException {
+    void nonInventoryFilesAreSkippedWithOneNoteEach() throws IOException {
         write("hosts", "pve1\n");
         Map<String, String> others = Map.ofEntries(
                 Map.entry("README", "Fleet\n\nproduction\n"),
@@ -75,11 +75,11 @@ final class SourcesTest {
         assertThat(inventory.hosts()).extracting(Host::name).containsExactly("pve1");
         assertThat(inventory.notices())
                 .hasSize(others.size() + 1)
-                .allMatch(notice -> notice.contains("is no inventory and not read: "));
+                .allMatch(notice -> notice.contains(", which is not an inventory: "));
     }
 
     @Test
-    void aProgramThatKnowsNothingOfInventoriesIsLeftOut() throws IOException {
+    void unrelatedScriptIsSkipped() throws IOException {
         write("hosts", "pve1\n");
         program("backup.sh", "echo 'usage: backup.sh TARGET' >&2\nexit 64\n");
         program("status", "echo all is well\n");
@@ -91,7 +91,7 @@ final class SourcesTest {
     }
 
     @Test
-    void anInventoryProgramThatFailsIsRefusedSinceItsHostsWouldBeMissing() throws IOException {
+    void failingInventoryScriptIsError() throws IOException {
         write("hosts", "pve1\n");
         program("cloud", "[ \"$1\" = --list ] && echo 'the cloud is away' >&2\nexit 1\n");
 
@@ -103,15 +103,15 @@ final class SourcesTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "fleet.yml | `all:\\n  hosts:\\n\\tpve2:` | `fleet.yml:3:1: a tab cannot indent`",
-                "fleet.yml | `plugin: netbox` | `fleet.yml:1:1: this configures an inventory plugin`",
-                "more | `[lab]\\npve2 oops` | `more:2:6: after the host's name comes key=value`",
-                "more | `pve2 ansible_host=192.0.2.1\\npve3 oops` | `more:2:6: after the host's name comes key=value`",
-                "hosts.old1 | `pve2 oops` | `hosts.old1:1:6: after the host's name comes key=value`",
-                "lab.ini | `[lab]\\npve2 oops` | `lab.ini:2:6: after the host's name comes key=value`",
-                "cloud.sh | `#!/bin/sh\\n# answers --list` | `cloud.sh:1:1: this is a program, but not executable`",
+                "fleet.yml | `all:\\n  hosts:\\n\\tpve2:` | `fleet.yml:3:1: tabs are not allowed here`",
+                "fleet.yml | `plugin: netbox` | `fleet.yml:1:1: inventory plugins can only be run by Ansible`",
+                "more | `[lab]\\npve2 oops` | `more:2:6: expected key=value after the host name`",
+                "more | `pve2 ansible_host=192.0.2.1\\npve3 oops` | `more:2:6: expected key=value after the host name`",
+                "hosts.old1 | `pve2 oops` | `hosts.old1:1:6: expected key=value after the host name`",
+                "lab.ini | `[lab]\\npve2 oops` | `lab.ini:2:6: expected key=value after the host name`",
+                "cloud.sh | `#!/bin/sh\\n# answers --list` | `cloud.sh:1:1: this script is not executable`",
             })
-    void whatIsMeantAsAnInventoryIsRefusedForItsMistakes(String name, String text, String message) throws IOException {
+    void invalidInventoryFileIsError(String name, String text, String message) throws IOException {
         write("hosts", "pve1\n");
         write(name, text.replace("\\n", "\n").replace("\\t", "\t"));
 
@@ -119,7 +119,7 @@ final class SourcesTest {
     }
 
     @Test
-    void aDirectoryWithoutAnyInventoryIsRefused() throws IOException {
+    void directoryWithoutInventoryIsError() throws IOException {
         write("notes", "Ask Maria first\n");
         write("site.yml", "- hosts: all\n");
 
@@ -130,7 +130,7 @@ final class SourcesTest {
     }
 
     @Test
-    void aDirectoryBesideAnInventoryIsLeftOutInOneNote() throws IOException {
+    void unrelatedSubdirectoryIsSkippedWithOneNote() throws IOException {
         write("hosts", "pve1\n");
         write("sites/north", "pve2\n");
         for (String task : List.of("main.yml", "users.yml", "keys.yml")) {
@@ -139,11 +139,11 @@ final class SourcesTest {
 
         assertThat(hosts()).containsExactly("pve1", "pve2");
         assertThat(load().notices())
-                .containsExactly("nothing in " + dir.resolve("tasks") + " is an inventory: 3 files are not read");
+                .containsExactly("no inventory found in " + dir.resolve("tasks") + ": skipped 3 files");
     }
 
     @Test
-    void anIniFileInADirectoryIsReadWithANote() throws IOException {
+    void iniFileInDirectoryIsReadWithNote() throws IOException {
         write("lab.ini", "[lab]\npve1 ansible_host=192.0.2.1\n");
 
         assertThat(hosts()).containsExactly("pve1");
@@ -151,7 +151,7 @@ final class SourcesTest {
     }
 
     @Test
-    void variablesAreReadFromWhereAnsibleReadsThem() throws IOException {
+    void variableFilesAreLocatedAsInAnsible() throws IOException {
         write("hosts", "pve1.example.com\n");
         write("group_vars/all/main.yml", "ansible_user: ops\n");
         write("group_vars/all/2025.old/main.yml", "ansible_user: former\n");
@@ -169,7 +169,7 @@ final class SourcesTest {
         assertThat(inventory.notices())
                 .hasSize(2)
                 .anyMatch(notice -> notice.contains("2025.old is not read"))
-                .anyMatch(notice -> notice.contains("all.yml is not read: Ansible reads"));
+                .anyMatch(notice -> notice.contains("all.yml: Ansible reads"));
     }
 
     @ParameterizedTest
@@ -184,7 +184,7 @@ final class SourcesTest {
                 "`{\"_meta\": {\"hostvars\": {}}, \"a\": {\"ansible_host\": \"a3\"}}` | a3",
                 "`{\"_meta\": {\"hostvars\": {\"stranger\": {}}}, \"g\": {\"hosts\": [\"a\"]}}` | a",
             })
-    void aProgramMayAnswerAsAnsibleAcceptsIt(String answer, String addresses) throws IOException {
+    void scriptOutputIsAcceptedAsInAnsible(String answer, String addresses) throws IOException {
         program("cloud", """
             echo 'a warning' >&2
             case $1 in
@@ -202,8 +202,8 @@ final class SourcesTest {
     }
 
     @Test
-    void whatAProgramLeavesInTheBackgroundHoldsNobodyUp() throws IOException {
-        // It ends when the test's directory does.
+    void backgroundProcessOfScriptDoesNotBlock() throws IOException {
+        // The process exits when the test directory is deleted.
         program("cloud", """
             while [ -e "$0" ]; do sleep 0.2; done &
             echo '{"g": {"hosts": ["a"]}, "_meta": {"hostvars": {}}}'
@@ -213,16 +213,16 @@ final class SourcesTest {
     }
 
     @Test
-    void aProgramThatNeverStopsPrintingIsEnded() throws IOException {
+    void scriptWithEndlessOutputIsTerminated() throws IOException {
         program("cloud", "# --list\nexec yes\n");
 
-        assertThat(refused()).isEqualTo("cloud --list: answers with more than 16777216 bytes");
+        assertThat(refused()).isEqualTo("cloud --list: the output exceeds 16777216 bytes");
     }
 
     @Test
     // Opening a pipe cannot be interrupted.
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aNamedPipeIsNoInventoryAndNotOpened() throws IOException, InterruptedException {
+    void namedPipeIsSkippedWithoutOpening() throws IOException, InterruptedException {
         write("hosts", "pve1\n");
         assertThat(new ProcessBuilder("mkfifo", "-m", "755", dir.resolve("pipe").toString())
                         .start()
@@ -231,11 +231,11 @@ final class SourcesTest {
 
         assertThat(hosts()).containsExactly("pve1");
         assertThat(load().notices())
-                .containsExactly(dir.resolve("pipe") + " is no inventory and not read: not a regular file");
+                .containsExactly("skipped " + dir.resolve("pipe") + ", which is not an inventory: not a regular file");
     }
 
     @Test
-    void aProgramMaySayNothingOfAHost() throws IOException {
+    void scriptCanReturnNothingForHost() throws IOException {
         program("cloud", "[ \"$1\" = --list ] && echo '{\"g\": [\"a\"]}'\nexit 0\n");
 
         assertThat(hosts()).containsExactly("a");
@@ -245,11 +245,11 @@ final class SourcesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "#!/bin/sh\\r\\n| cannot be started: the script has Windows (CRLF) line endings: convert them to LF",
+                "#!/bin/sh\\r\\n| cannot start the inventory script: the script has Windows (CRLF) line endings: convert them to LF",
                 "#!/usr/bin/env sh\\r\\n| the script has Windows (CRLF) line endings: convert them to LF",
-                "#!/no/python2 -u\\n| cannot be started: the interpreter /no/python2 in its first line does not exist",
+                "#!/no/python2 -u\\n| cannot start the inventory script: the interpreter /no/python2 in its first line does not exist",
             })
-    void aProgramThatCannotStartSaysWhy(String text, String message) throws IOException {
+    void scriptThatCannotStartIsReportedWithReason(String text, String message) throws IOException {
         Path program = write("cloud", text.replace("\\r", "\r").replace("\\n", "\n") + "# --list\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
 
@@ -257,7 +257,7 @@ final class SourcesTest {
     }
 
     @Test
-    void everyFileMayBeSavedWithAMark() throws IOException {
+    void byteOrderMarkIsAcceptedInEveryFile() throws IOException {
         write("hosts", "\uFEFF[lab]\r\npve1\r\n");
         write("group_vars/lab.yml", "\uFEFFansible_user: ops\n");
         write("host_vars/pve1.json", "\uFEFF{\"ansible_port\": 2222}");
@@ -273,7 +273,7 @@ final class SourcesTest {
     }
 
     @Test
-    void aLimitFileThatNamesNobodyIsNeverEverybody() throws IOException {
+    void emptyLimitFileNeverSelectsAllHosts() throws IOException {
         write("hosts", "pve1\npve2\n");
         Path empty = write(".empty", "# nobody is left\n");
         Inventory inventory = load();
@@ -283,17 +283,17 @@ final class SourcesTest {
     }
 
     @Test
-    void aVariableInOtherLettersIsNamed() throws IOException {
+    void variableInWrongCaseIsReported() throws IOException {
         write("hosts", "pve1 ANSIBLE_USER=ops\n");
 
         assertThat(load().notices())
                 .singleElement()
                 .asString()
-                .endsWith("holdfast does not use: ANSIBLE_USER (did you mean ansible_user?)");
+                .endsWith("ignoring unsupported Ansible variables: ANSIBLE_USER (did you mean ansible_user?)");
     }
 
     @Test
-    void aMisspeltVariableIsToldFromOneOfAnsibles() throws IOException {
+    void onlyMisspelledVariableGetsSuggestion() throws IOException {
         write(
                 "hosts",
                 "pve1 ansible_prot=33893 ansible_become_exe=x ansible_sftp_extra_args=x ansible_python_interpreter=x\n");
@@ -306,21 +306,21 @@ final class SourcesTest {
     }
 
     @Test
-    void aNoBreakSpaceInAnIniFileIsNamed() throws IOException {
+    void noBreakSpaceInIniFileIsReported() throws IOException {
         write("hosts", "[lab]\npve1\u00a0ansible_host=192.0.2.1\n");
 
         assertThatThrownBy(this::load).hasMessageContaining("hosts:2:5: a no-break space after the name");
     }
 
     @Test
-    void aTypographicQuoteThatHoldsNothingTogetherIsNamed() throws IOException {
+    void typographicQuoteIsReported() throws IOException {
         write("hosts", "[lab]\npve1 note=“one” more=“two words”\n");
 
         assertThat(refused()).isEqualTo("hosts:2:1: the quote “ does not group words: use \" or '");
     }
 
     @Test
-    void hostileFilesBesideTheHostsCostNoTime() throws IOException {
+    void maliciousFilesInDirectoryAreSkippedQuickly() throws IOException {
         write("hosts", "pve1\n");
         int half = 500_000;
         write("blank", "\n".repeat(half) + "{");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An inventory that somebody else's file has chosen says where hosts are, and nothing that runs or opens anything. */
+/** An inventory selected by an untrusted file can specify host addresses, but cannot run or open anything. */
 final class StrangerTest {
 
     @TempDir
@@ -58,9 +58,9 @@ final class StrangerTest {
                 "-Octl",
                 "-o"
             })
-    void whatCouldRunSomethingIsRefused(String arguments) throws IOException {
+    void sshOptionsThatCouldRunCommandsAreRejected(String arguments) throws IOException {
         Host host = host("ansible_ssh_common_args: '%s'".formatted(arguments));
-        assertThat(host.unusable().orElse("")).contains("says more to ssh than where a host is", "hosts.yml:1:");
+        assertThat(host.unusable().orElse("")).contains("contains SSH options that are not allowed", "hosts.yml:1:");
     }
 
     @ParameterizedTest
@@ -74,20 +74,20 @@ final class StrangerTest {
                 "-oproxyjump=jump",
                 "-o \"Port 2222\""
             })
-    void whereAHostIsMayBeSaid(String arguments) throws IOException {
+    void addressingOptionsAreAllowed(String arguments) throws IOException {
         Host host = host("ansible_ssh_extra_args: '%s'".formatted(arguments));
         assertThat(host.unusable()).isEmpty();
         assertThat(host.target(Login.NONE).sshArguments()).isNotEmpty();
     }
 
     @Test
-    void theEnvironmentIsNotTold() throws IOException {
+    void environmentIsNotExposed() throws IOException {
         Host host = host("ansible_host: \"{{ lookup('env', 'TOKEN') }}.example.com\"");
         assertThat(host.access().host().orElse("")).doesNotContain("from");
     }
 
     @Test
-    void aProgramIsNotRun() throws IOException {
+    void scriptIsNotRun() throws IOException {
         Path program = Files.writeString(directory.resolve("hosts"), "#!/bin/sh\ntouch \"$0.ran\"\necho '{}'\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         Surroundings stranger = Surroundings.ofThisProcess().ofStranger();

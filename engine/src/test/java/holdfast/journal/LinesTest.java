@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The format of a journal's lines, which files of years ago have, too. */
+/** The line format of the journal, which must stay compatible with old files. */
 final class LinesTest {
 
     private static final Instant AT = Instant.parse("2026-12-17T20:11:09Z");
@@ -73,7 +73,7 @@ final class LinesTest {
             {"type":"ended","at":"2026-12-17T20:11:09Z","exitCode":4""");
 
     @Test
-    void eachKindOfLineHasItsNamesInItsOrder() throws Lines.Broken {
+    void eachEntryTypeHasStableFieldNamesAndOrder() throws Lines.Broken {
         for (Map.Entry<Entry, String> line : FORMAT.entrySet()) {
             byte[] written = Lines.write(line.getKey(), Lines.NOTHING_BEFORE);
             assertThat(new String(written, UTF_8)).startsWith(line.getValue() + ",\"previous\":\"0000");

@@ -138,7 +138,7 @@ final class RunsTest {
     // ------------------------------------------------------------------ writing
 
     @Test
-    void everyKindOfEntryComesBackAsItWas() throws JournalException {
+    void everyEntryTypeRoundTrips() throws JournalException {
         write(runs(), ID, everyKind());
         RecordedRun run = runs().read(ID);
         assertThat(run.entries()).isEqualTo(everyKind());
@@ -146,7 +146,7 @@ final class RunsTest {
     }
 
     @Test
-    void eachLineNamesItsKindAndTheDigestOfTheOneBefore() throws JournalException, IOException {
+    void eachLineHasTypeAndDigestOfPreviousLine() throws JournalException, IOException {
         write(runs(), ID, everyKind());
         String previous = "0".repeat(64);
         for (String line : Files.readString(file()).split("\n")) {
@@ -159,7 +159,7 @@ final class RunsTest {
     }
 
     @Test
-    void onlyTheOwnerReadsIt() throws JournalException, IOException {
+    void journalIsReadableByOwnerOnly() throws JournalException, IOException {
         write(runs(), ID, everyKind());
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
                 .isEqualTo("rw-------");
@@ -170,7 +170,7 @@ final class RunsTest {
     }
 
     @Test
-    void manyThreadsKeepTheChain() throws Exception {
+    void concurrentWritesKeepHashChainIntact() throws Exception {
         List<Entry> steps = new ArrayList<>();
         try (Journal journal = runs().create(ID);
                 ExecutorService threads = Executors.newFixedThreadPool(8)) {
@@ -192,9 +192,9 @@ final class RunsTest {
         assertThat(read.subList(1, read.size())).containsExactlyInAnyOrderElementsOf(steps);
     }
 
-    /** Java closes a channel under an interrupted thread; the next line must be written all the same. */
+    /** Java closes a channel when its thread is interrupted; the next line must still be written. */
     @Test
-    void anInterruptedThreadWritesItsLineAndStaysInterrupted() throws JournalException {
+    void interruptedThreadWritesLineAndStaysInterrupted() throws JournalException {
         try (Journal journal = runs().create(ID)) {
             journal.add(started(ID, false));
             Thread.currentThread().interrupt();
@@ -207,7 +207,7 @@ final class RunsTest {
     }
 
     @Test
-    void aFullDiskIsSaidAndNothingIsAddedAfterwards() throws IOException, JournalException {
+    void fullDiskIsReportedAndBlocksFurtherWrites() throws IOException, JournalException {
         Path full = Path.of("/dev/full");
         try (Journal journal = new Journal(ID, full, FileChannel.open(full, StandardOpenOption.WRITE))) {
             assertThatThrownBy(() -> journal.add(started(ID, false)))
@@ -215,20 +215,20 @@ final class RunsTest {
                     .hasMessageContainingAll("/dev/full", "No space left", "free some space");
             assertThatThrownBy(() -> journal.add(new Entry.Ended(AT, 0)))
                     .isInstanceOf(JournalException.class)
-                    .hasMessageContaining("could not be written before");
+                    .hasMessageContaining("an earlier write failed");
         }
     }
 
     @Test
-    void aRunIsBegunOnce() throws JournalException {
+    void runCannotBeCreatedTwice() throws JournalException {
         write(runs(), ID, everyKind());
         assertThatThrownBy(() -> runs().create(ID))
                 .isInstanceOf(JournalException.class)
-                .hasMessageContaining("there already");
+                .hasMessageContaining("already exists");
     }
 
     @Test
-    void aLinkInTheWayIsNotFollowed() throws IOException {
+    void symlinkIsNotFollowed() throws IOException {
         Path elsewhere = Files.createDirectory(temporary.resolve("elsewhere"));
         Files.createDirectories(runs().directory());
         Files.createSymbolicLink(runs().directory().resolve(ID), elsewhere);
@@ -242,7 +242,7 @@ final class RunsTest {
     }
 
     @Test
-    void aDirectoryThatOthersWriteToIsRefused() throws IOException {
+    void worldWritableDirectoryIsRejected() throws IOException {
         Path open = Files.createDirectory(temporary.resolve("open"));
         Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
         assertThatThrownBy(() -> new Runs(open).create(ID))
@@ -251,32 +251,32 @@ final class RunsTest {
         assertThat(open).isEmptyDirectory();
     }
 
-    /** Only root can give a directory away. */
+    /** Only root can change the owner of a directory. */
     @Test
     @Tag("integration")
-    void aDirectoryOfSomeoneElseIsRefused() throws IOException {
+    void directoryOfAnotherUserIsRejected() throws IOException {
         Path theirs = Files.createDirectory(temporary.resolve("theirs"));
         Assumptions.assumeTrue(Integer.valueOf(0).equals(Files.getAttribute(theirs, "unix:uid")));
         Files.setAttribute(theirs, "unix:uid", 65534);
         assertThatThrownBy(() -> new Runs(theirs).create(ID))
                 .isInstanceOf(JournalException.class)
-                .hasMessageContainingAll(theirs.toString(), "another user's directory");
+                .hasMessageContainingAll(theirs.toString(), "is owned by another user");
         assertThat(theirs).isEmptyDirectory();
     }
 
     @Test
-    void aFileInTheWayIsNamed() throws IOException {
+    void fileInPlaceOfDirectoryIsReported() throws IOException {
         Path file = Files.writeString(temporary.resolve("file"), "");
         assertThatThrownBy(() -> new Runs(file.resolve("runs")).create(ID))
                 .isInstanceOf(JournalException.class)
                 .hasMessageContaining(file.toString());
     }
 
-    // ------------------------------------------------------------------ believing
+    // ------------------------------------------------------------------ integrity
 
-    /** At the last line feed it looks like a torn line; everywhere else it is told. */
+    /** A change to the final newline looks like a truncated line; any other change is reported. */
     @Test
-    void aChangedByteIsFound() {
+    void modifiedByteIsDetected() {
         Property.tries(300).forAll(Gen.ints(0, 1_000_000), Gen.ints(1, 255), (position, by) -> {
             Path directory = Files.createTempDirectory("holdfast-runs-");
             try {
@@ -298,7 +298,7 @@ final class RunsTest {
                                 .count();
                 assertThatThrownBy(() -> runs.read(ID))
                         .isInstanceOf(JournalException.class)
-                        .hasMessageContaining("line %d, cannot be believed".formatted(line));
+                        .hasMessageContaining("is corrupt at line %d:".formatted(line));
             } finally {
                 try (Stream<Path> all = Files.walk(directory)) {
                     for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
@@ -310,7 +310,7 @@ final class RunsTest {
     }
 
     @Test
-    void aMissingOrMovedLineIsFound() throws JournalException, IOException {
+    void missingOrMovedLineIsDetected() throws JournalException, IOException {
         write(runs(), ID, everyKind());
         List<String> lines = Files.readAllLines(file());
         for (int i = 0; i < lines.size() - 1; i++) {
@@ -318,18 +318,18 @@ final class RunsTest {
             without.remove(i);
             Files.write(file(), without);
             int number = i + 1;
-            assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("line " + number + ", cannot be believed");
+            assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("is corrupt at line " + number + ":");
 
             List<String> swapped = new ArrayList<>(lines);
             swapped.set(i, lines.get(i + 1));
             swapped.set(i + 1, lines.get(i));
             Files.write(file(), swapped);
-            assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("line " + number + ", cannot be believed");
+            assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("is corrupt at line " + number + ":");
         }
     }
 
     @Test
-    void aTornLastLineIsLeftOutAndTold() throws JournalException, IOException {
+    void truncatedLastLineIsSkippedAndFlagged() throws JournalException, IOException {
         write(runs(), ID, everyKind());
         byte[] whole = Files.readAllBytes(file());
         int lastLine = new String(whole, StandardCharsets.ISO_8859_1).lastIndexOf('\n', whole.length - 2) + 1;
@@ -344,7 +344,7 @@ final class RunsTest {
     }
 
     @Test
-    void whatALaterVersionWroteIsKeptOrIgnored() throws JournalException, IOException {
+    void unknownEntriesAreKeptAndUnknownFieldsIgnored() throws JournalException, IOException {
         Files.createDirectories(file().getParent());
         byte[] start = Lines.write(started(ID, false), Lines.NOTHING_BEFORE);
         String first = sealed(new String(start, StandardCharsets.UTF_8)
@@ -370,59 +370,59 @@ final class RunsTest {
                 "{\"type\":\"step\",\"at\":\"yesterday\",\"target\":\"a\",\"step\":\"x\",\"message\":\"\"",
                 "{\"type\":\"step\",\"at\":null,\"target\":null,\"step\":null,\"message\":null"
             })
-    void aWellSealedLineWithoutSenseIsAnErrorAndNoCrash(String open) throws IOException {
+    void invalidLineWithValidDigestIsReported(String open) throws IOException {
         Files.createDirectories(file().getParent());
         Files.writeString(file(), sealed(open + ",\"previous\":\"" + "0".repeat(64) + "\"") + "\n");
         assertThatThrownBy(() -> runs().read(ID))
                 .isInstanceOf(JournalException.class)
-                .hasMessageContaining("line 1, cannot be believed");
+                .hasMessageContaining("is corrupt at line 1:");
     }
 
     @Test
-    void aJournalOfAnotherRunIsNotBelieved() throws JournalException, IOException {
+    void journalOfAnotherRunIsRejected() throws JournalException, IOException {
         write(runs(), ID, everyKind());
         Path other = Files.createDirectory(runs().directory().resolve("other"));
         Files.copy(file(), other.resolve("journal.jsonl"));
-        assertThatThrownBy(() -> runs().read("other")).hasMessageContaining("it is of the run " + ID);
+        assertThatThrownBy(() -> runs().read("other")).hasMessageContaining("it belongs to run " + ID);
     }
 
     @Test
-    void aLinkInPlaceOfAJournalIsNotRead() throws IOException {
+    void symlinkedJournalIsNotRead() throws IOException {
         Files.createDirectories(file().getParent());
         Files.createSymbolicLink(file(), Path.of("/etc/hostname"));
         assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("not a regular file");
     }
 
     @Test
-    void aHugeFileIsNotRead() throws IOException {
+    void oversizedJournalIsNotRead() throws IOException {
         Files.createDirectories(file().getParent());
         try (FileChannel channel = FileChannel.open(file(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             channel.position(Journal.LIMIT);
             channel.write(java.nio.ByteBuffer.wrap(new byte[] {'\n'}));
         }
-        assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("the file is the file is larger than 64 MiB");
+        assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("the file is larger than 64 MiB");
     }
 
-    // ------------------------------------------------------------------ finding
+    // ------------------------------------------------------------------ lookup
 
     @Test
-    void aRunIsFoundByItsBeginning() throws JournalException {
+    void runIsFoundByIdPrefix() throws JournalException {
         write(runs(), ID, everyKind());
         write(runs(), "20261123T000000Z-000000", List.of(started("20261123T000000Z-000000", true)));
         assertThat(runs().read("20261122").id()).isEqualTo(ID);
-        assertThatThrownBy(() -> runs().read("2026")).hasMessageContaining("not the only one");
+        assertThatThrownBy(() -> runs().read("2026")).hasMessageContaining("is ambiguous");
         assertThatThrownBy(() -> runs().read("20261122T045259Z-a1b2cx")).hasMessageContaining("did you mean \"" + ID);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "..", ".", "a/b", "/etc", "-x", "a\nb", "a\0b"})
-    void aPathIsNoRun(String id) {
+    void pathIsNotValidRunId(String id) {
         assertThatThrownBy(() -> runs().read(id)).isInstanceOf(JournalException.class);
         assertThatThrownBy(() -> runs().create(id)).isInstanceOf(JournalException.class);
     }
 
     @Test
-    void allRunsAreListedOldestFirstAndBrokenOnesHideNone() throws JournalException, IOException {
+    void runsAreListedOldestFirstDespiteCorruptOnes() throws JournalException, IOException {
         List<JournalException> broken = new ArrayList<>();
         assertThat(runs().all(broken::add)).isEmpty();
 
@@ -440,7 +440,7 @@ final class RunsTest {
                 .satisfies(one -> assertThat(one.why()).contains("empty", "is missing"));
     }
 
-    // ------------------------------------------------------------------ understanding
+    // ------------------------------------------------------------------ outcomes
 
     @ParameterizedTest
     @CsvSource({
@@ -456,8 +456,7 @@ final class RunsTest {
         "APPLIED, APPLIED, 130, INTERRUPTED",
         "UNCONFIRMED, APPLIED, 130, UNCONFIRMED"
     })
-    void theWorstOutcomeWins(Entry.State one, Entry.State other, int exitCode, Outcome outcome)
-            throws JournalException {
+    void worstOutcomeWins(Entry.State one, Entry.State other, int exitCode, Outcome outcome) throws JournalException {
         RecordedRun run = recorded(
                 planned("pve1", "pve1"),
                 planned("pve2", "pve2"),
@@ -468,7 +467,7 @@ final class RunsTest {
     }
 
     @Test
-    void aRunWithoutAnEndWasInterrupted() throws JournalException {
+    void runWithoutEndEntryIsInterrupted() throws JournalException {
         RecordedRun run = recorded(planned("pve1", "pve1"), finished("pve1", Entry.State.APPLIED));
         assertThat(run.outcome()).isEqualTo(Outcome.INTERRUPTED);
         assertThat(run.canBeUndone()).isTrue();
@@ -519,7 +518,7 @@ final class RunsTest {
     }
 
     @Test
-    void theLastRunIsTheNewestThatIsStillInForce() throws JournalException {
+    void lastRunIsNewestThatWasNotUndone() throws JournalException {
         Runs runs = runs();
         write(runs, "a", fixed("a", Optional.empty(), "pve1", "pve2"));
         write(runs, "b", fixed("b", Optional.empty(), "pve1"));
@@ -531,11 +530,11 @@ final class RunsTest {
         write(runs, "e", fixed("e", Optional.of("d"), "pve1"));
         assertThat(runs.last().id()).isEqualTo("a");
         write(runs, "f", fixed("f", Optional.of("a"), "pve1", "pve2"));
-        assertThatThrownBy(runs::last).hasMessageContaining("to take back the last undo: undo f");
+        assertThatThrownBy(runs::last).hasMessageContaining("to revert the last undo, run: holdfast undo f");
     }
 
     @Test
-    void whatWasPutBackIsKnownByTargetUntilThatIsUndone() throws JournalException {
+    void undoIsTrackedPerTargetUntilReverted() throws JournalException {
         Runs runs = runs();
         write(runs, "a", fixed("a", Optional.empty(), "pve1", "pve2"));
         assertThat(runs.undone(runs.read("a"))).isEmpty();
@@ -549,7 +548,7 @@ final class RunsTest {
     }
 
     @Test
-    void aDryRunHasNothingToUndo() throws JournalException {
+    void dryRunHasNothingToUndo() throws JournalException {
         write(runs(), "d", List.of(started("d", true), planned("pve1", "pve1"), new Entry.Ended(AT, 1)));
         RecordedRun run = runs().read("d");
         assertThat(run.outcome()).isEqualTo(Outcome.DRY_RUN);

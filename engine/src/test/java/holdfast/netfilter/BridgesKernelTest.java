@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A guest's calls over the kernel's bridges, made as Proxmox VE makes them; its VLANs are in {@link BridgesTest}. */
+/** Guest connections over real kernel bridges, set up as in Proxmox VE. {@link BridgesTest} covers VLANs. */
 @Tag("netns")
 final class BridgesKernelTest {
 
@@ -25,7 +25,7 @@ final class BridgesKernelTest {
         "a guest with a firewall, ip link add fwbr100i0 type bridge; ip link add fwln100i0 type veth peer name fwpr100p0; ip link set fwbr100i0 up; ip link set fwln100i0 master fwbr100i0 up; ip link set fwpr100p0 master vmbr0 up; ip link set tap100i0 master fwbr100i0, vmbr0, true",
         "two bridges with a cable, ip link add end0 type veth peer name end1; ip link set end0 master vmbr0 up; ip link set end1 master vmbr1 up; ip link set tap100i0 master vmbr1, vmbr0 vmbr1, true"
     })
-    void callsComeThroughWhereTheAnswerSaysSo(String what, String plugged, String reached, boolean through)
+    void predictedReachabilityMatchesKernel(String what, String plugged, String reached, boolean through)
             throws Exception {
         try (TwoHosts hosts = new TwoHosts(List.of(PORT))) {
             hosts.on("""
@@ -43,7 +43,7 @@ final class BridgesKernelTest {
             assertThat(rules.understood()).isInstanceOfSatisfying(Reading.Known.class, known -> {
                 PacketFilter filter = (PacketFilter) known.value();
                 assertThat(List.of(reached.split(" ")))
-                        .as("whom the node answers")
+                        .as("addresses that the node responds to")
                         .anyMatch(
                                 link -> !through || !filter.behind(link, false).isEmpty())
                         .allMatch(link -> through || filter.behind(link, false).isEmpty());

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What Linux 6.1 told of bridges that were made as Proxmox VE makes them, where a guest's calls were tried in each of these cases:
- * vmbr0 filters no VLANs, vmbr1 does, vmbr2 has no address of the node, vnet5 is cabled to vmbr0.
+ * Recorded on Linux 6.1 with bridges set up as in Proxmox VE; guest connections were tested in each case. vmbr0 is not
+ * VLAN-aware, vmbr1 is, vmbr2 has no node address, and vnet5 is linked to vmbr0.
  */
 final class BridgesTest {
 
@@ -67,10 +67,10 @@ final class BridgesTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Without VLANs a guest's own tags get through.
+        // Without VLAN filtering, the guest's own tags pass through.
         "100, vmbr0 vmbr0.10 vnet5",
         "101, ''",
-        // A guest without a tag may use all.
+        // An untagged guest can use all VLANs.
         "102, vmbr1 vmbr1.10",
         "103, vmbr1.10",
         "104, vmbr0 vmbr0.10 vnet5",
@@ -79,35 +79,35 @@ final class BridgesTest {
         "107, vmbr1 vmbr1.10",
         "108, vmbr0 vmbr0.10 vnet5"
     })
-    void framesComeWhereTheKernelLetThem(int guest, String links) {
+    void reachedLinksMatchKernel(int guest, String links) {
         assertThat(nic(bridges(LINKS, VLANS), guest).reached())
                 .isEqualTo(Reading.known(new TreeSet<>(links.isEmpty() ? List.of() : List.of(links.split(" ")))));
     }
 
-    /** SDN puts the bridge's own VLAN into a bridge for the guests. */
+    /** SDN adds the bridge's VLAN interface to a separate bridge for the guests. */
     @Test
-    void aVlanOfOneBridgeMayBeAPortOfAnother() {
+    void vlanOfOneBridgeCanBePortOfAnother() {
         assertThat(nic(bridges(LINKS + "port vmbr1.10 vnet10\nbridge vnet10 0\n", VLANS), 103)
                         .reached())
                 .isEqualTo(Reading.known(new TreeSet<>(List.of("vnet10"))));
     }
 
-    /** A guest's call to the address of its gateway in a VRF got no answer. */
+    /** A guest connection to its gateway address in a VRF got no response. */
     @Test
-    void servicesDoNotAnswerInAVrf() {
+    void servicesAreUnreachableInVrf() {
         assertThat(nic(bridges(LINKS + "port vmbr2 vrf_blue\n", VLANS), 106).reached())
                 .isEqualTo(Reading.known(new TreeSet<>()));
     }
 
     @Test
-    void openVswitchIsNotUnderstood() {
+    void openVswitchIsUnknown() {
         assertThat(nic(bridges(LINKS, VLANS), 109).reached())
                 .isEqualTo(Reading.unknown("tap109i0 is connected to ovs-system, which is not a Linux bridge"));
         assertThat(nic(bridges(LINKS, VLANS), 110).reached()).isInstanceOf(Reading.Unknown.class);
     }
 
     @Test
-    void vlansThatAreNotToldAreUnknown() {
+    void missingVlanDataIsUnknown() {
         assertThat(nic(bridges(LINKS, "[]"), 103).reached()).isInstanceOf(Reading.Unknown.class);
         assertThat(nic(bridges(LINKS, "[]"), 106).reached()).isInstanceOf(Reading.Known.class);
         assertThat(Bridges.of(Sections.parse("#: links\n%s\n#= 0\n".formatted(LINKS))))
@@ -115,7 +115,7 @@ final class BridgesTest {
     }
 
     @Test
-    void circlesEnd() {
+    void bridgeLoopsTerminate() {
         assertThat(nic(
                                 bridges(
                                         "nic tap1i0 tap1i0 a\nbridge a 0\nport x a\nport y a\npeer x y\npeer y x\nvlan a 0 a\nport a a\n",

@@ -6,13 +6,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import holdfast.testkit.Fuzzing;
 import holdfast.text.Cidr;
 
-/** Any list of {@code iptables-save} and {@code ipset save} has an answer for each connection, or none at all. */
+/**
+ * Any {@code iptables-save} and {@code ipset save} output either yields a result for every connection or is rejected.
+ */
 public final class IptablesSaveFuzz {
 
     private IptablesSaveFuzz() {}
 
     public static void fuzzerTestOneInput(byte[] data) {
-        // Neither of the two reads the other's lines.
+        // Each parser ignores the other's lines.
         String text = new String(data, ISO_8859_1);
         Fuzzing.unlessRefused(() -> IpSets.parse(text)).ifPresent(sets -> {
             for (boolean ipv6 : new boolean[] {false, true}) {
@@ -24,8 +26,8 @@ public final class IptablesSaveFuzz {
 
     static void ask(Ruleset rules) {
         String node = rules.ipv6() ? "2001:db8::1" : "192.0.2.1";
-        // Chains in circles take their time, and are given up.
+        // Chain loops are slow, so limit the steps.
         Answer answer = Rulesets.ask(rules, new Connection(Cidr.address(node).orElseThrow(), 8006, "vmbr0"), 10_000);
-        require(answer.in().and(answer.doubt()).isEmpty(), "nobody is both let in and in doubt");
+        require(answer.in().and(answer.doubt()).isEmpty(), "no address is both allowed and unknown");
     }
 }

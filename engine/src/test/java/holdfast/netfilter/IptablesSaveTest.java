@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lists that no kernel prints, since a node may print anything: they are read, and what they leave open is in doubt. */
+/**
+ * Rules that no kernel prints but a node could still return. They are parsed, and anything they leave undecided is
+ * unknown.
+ */
 final class IptablesSaveTest {
 
     private static Answer ask(String rules) {
@@ -18,7 +21,7 @@ final class IptablesSaveTest {
     }
 
     @Test
-    void aRuleThatLeadsNowhereLeavesEverybodyInDoubt() {
+    void ruleWithoutValidTargetMakesAllAddressesUnknown() {
         for (String rule : new String[] {"-A INPUT -j\n", "-A INPUT -g\n", "-A INPUT -j GONE\n"}) {
             assertThat(ask(rule).doubt()).isEqualTo(AddressSet.all(false));
         }
@@ -41,19 +44,19 @@ final class IptablesSaveTest {
     }
 
     @Test
-    void aFlagThatIsNamedTwiceCountsOnce() {
+    void duplicateTcpFlagCountsOnce() {
         assertThat(ask("-A INPUT -p tcp --tcp-flags SYN,SYN,ACK SYN,SYN -j ACCEPT\n")
                         .in())
                 .isEqualTo(AddressSet.all(false));
     }
 
     @Test
-    void aMarkThatIsNoNumberIsInDoubt() {
+    void invalidMarkIsUnknown() {
         assertThat(ask("-A INPUT -m mark --mark 09 -j ACCEPT\n").doubt()).isEqualTo(AddressSet.all(false));
     }
 
     @Test
-    void aRemarkMayBeLong() {
+    void longCommentIsParsed() {
         String remark =
                 "-A INPUT -m comment --comment \"" + "it is \\\" ".repeat(100) + "x".repeat(500_000) + "\" -j ACCEPT\n";
         assertThat(ask(remark).in()).isEqualTo(AddressSet.all(false));

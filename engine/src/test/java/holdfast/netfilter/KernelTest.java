@@ -9,19 +9,19 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The kernel is asked with real packets whether it agrees. */
+/** Compares the model with the kernel, using real packets. */
 @Tag("netns")
 final class KernelTest {
 
     private static final int LISTS = 24;
     private static final int CALLS = 120;
 
-    /** Nothing of the list before is left. */
+    /** Removes the previous ruleset. */
     private static final String CLEAN =
             "for t in iptables-legacy ip6tables-legacy; do $t -P INPUT ACCEPT; $t -F; $t -X; done; ipset destroy; nft flush ruleset\n";
 
     @Test
-    void realPacketsGetInWhereTheAnswerSaysSo() throws Exception {
+    void modelMatchesKernelForRandomRules() throws Exception {
         try (TwoHosts hosts = new TwoHosts(SomeRules.PORTS)) {
             for (int seed = 0; seed < LISTS; seed++) {
                 iptables(hosts, seed, seed % 3 == 2);
@@ -72,7 +72,7 @@ final class KernelTest {
                     rules, new Connection(InetAddress.getByName(to), ports.get(i), TwoHosts.INTERFACE), 100_000);
             InetAddress source = InetAddress.getByName(from.get(i));
             assertThat(answer.doubt().contains(source))
-                    .as("all of it is understood: %s", text)
+                    .as("all rules are recognized: %s", text)
                     .isFalse();
             assertThat(answer.in().contains(source))
                     .as("%s to port %d, by%n%s", source, ports.get(i), text)

@@ -6,7 +6,7 @@ import holdfast.testkit.Fuzzing;
 import java.util.Set;
 import tools.jackson.core.JacksonException;
 
-/** Any list of {@code nft -j list ruleset} has an answer for each connection, or is no JSON. */
+/** Any {@code nft -j list ruleset} output either yields a result for every connection or is rejected as invalid. */
 public final class NftRulesetFuzz {
 
     private NftRulesetFuzz() {}

@@ -7,11 +7,14 @@ import org.junit.jupiter.api.Timeout;
 
 final class PacketFilterTest {
 
-    /** A kernel takes no such list, and a node may still tell one: it must not keep a scan busy for each of its sockets. */
+    /**
+     * The kernel rejects such a ruleset, but a node could still return one. It must not slow the scan down once per
+     * socket.
+     */
     @Test
     // Without the shared step limit, this test would run for hours.
     @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void chainsInCirclesTakeTheirTimeOnceAndNotForEachSocket() {
+    void chainLoopsShareOneStepLimitAcrossSockets() {
         StringBuilder sockets = new StringBuilder();
         for (int port = 1000; port < 3000; port++) {
             sockets.append("tcp LISTEN 0 128 0.0.0.0:%d 0.0.0.0:* \n".formatted(port));

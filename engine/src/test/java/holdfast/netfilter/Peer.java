@@ -12,12 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One end of real connections, started inside of a network namespace. {@code listen PORT…} says "ready" and takes
- * connections; {@code dial} reads lines with {@code FROM[#PORT] TO PORT} and, at an empty line, answers for each whether it got in.
+ * One end of real connections, started inside a network namespace. {@code listen PORT…} prints "ready" and accepts
+ * connections. {@code dial} reads lines of {@code FROM[#PORT] TO PORT} and, after an empty line, prints whether each
+ * one connected.
  */
 public final class Peer {
 
-    /** A handshake with the neighbouring namespace takes microseconds, and the kernel does it without this process. */
+    /**
+     * A handshake with the neighboring namespace takes microseconds, and the kernel completes it without this process.
+     */
     private static final int HANDSHAKE_MILLIS = 100;
 
     private Peer() {}

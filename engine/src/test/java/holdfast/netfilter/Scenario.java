@@ -56,7 +56,7 @@ record Scenario(String name, String script, List<Query> queries) {
                 .toList();
     }
 
-    /** The text after each line {@code == NAME}. */
+    /** Returns the text after each {@code == NAME} line. */
     static Map<String, String> parts(String file) {
         try {
             Map<String, String> parts = new LinkedHashMap<>();
@@ -74,7 +74,11 @@ record Scenario(String name, String script, List<Query> queries) {
         return ((Reading.Known<PacketFilter>) new RuleSections(Sections.parse(output)).filter()).value();
     }
 
-    /** @param output what {@code rules.pl} printed */
+    /**
+     * Verifies the expected results.
+     *
+     * @param output the output of {@code rules.pl}
+     */
     void verify(String output) {
         PacketFilter filter = filter(output);
         for (Query query : queries) {

@@ -49,7 +49,7 @@ final class ScenarioKernelTest {
             """;
 
     @Test
-    void kernelAndModelGiveTheExpectedResults() throws Exception {
+    void kernelAndModelGiveExpectedResults() throws Exception {
         StringBuilder recorded = new StringBuilder();
         SoftAssertions softly = new SoftAssertions();
         try (TwoHosts hosts = new TwoHosts(PORTS)) {
@@ -87,7 +87,7 @@ final class ScenarioKernelTest {
     }
 
     @Test
-    void randomTranslationsGiveTheKernelsResult() throws Exception {
+    void modelMatchesKernelForRandomNatRules() throws Exception {
         List<Integer> ports = List.of(22, 80, 443, 3128, 8006);
         try (TwoHosts hosts = new TwoHosts(PORTS)) {
             for (int seed = 0; seed < Integer.getInteger("lists", 20); seed++) {
@@ -108,7 +108,7 @@ final class ScenarioKernelTest {
     }
 
     @Test
-    void largeSetsAreCountedAndSearchedOnTheNode() throws Exception {
+    void largeSetsAreCountedAndSearchedOnNode() throws Exception {
         String members = "awk 'BEGIN { for (i = 0; i < 30000; i++) printf \"%s10.%%d.%%d.9%s\", i / 200, i %% 200 }'";
         try (TwoHosts hosts = new TwoHosts(PORTS)) {
             for (String rules : List.of(
@@ -140,7 +140,7 @@ final class ScenarioKernelTest {
         return hosts.on(probe.commands().findFirst().orElseThrow().command());
     }
 
-    /** Without the tables that have no rules. */
+    /** Returns the named sections, without tables that have no rules. */
     private static String sections(String output, String... names) {
         Sections all = Sections.parse(output);
         return List.of(names).stream()

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The scenarios on the output that {@link ScenarioKernelTest} recorded. */
+/** Runs the scenarios against the output that {@link ScenarioKernelTest} recorded. */
 final class ScenarioTest {
 
     private static final Map<String, String> RECORDED = Scenario.parts("recorded.txt");
@@ -20,14 +20,14 @@ final class ScenarioTest {
 
     @ParameterizedTest
     @MethodSource("holdfast.netfilter.Scenario#all")
-    void modelGivesTheKernelsResult(Scenario scenario) {
+    void modelMatchesRecordedKernelResult(Scenario scenario) {
         scenario.verify(RECORDED.get("host") + RECORDED.get(scenario.name()));
     }
 
     /** Replaces each statement, match, option, target and flag in turn. */
     @ParameterizedTest
     @MethodSource("holdfast.netfilter.Scenario#all")
-    void unrecognizedWordNeverClosesAnOpenPort(Scenario scenario) {
+    void unrecognizedWordNeverClosesOpenPort(Scenario scenario) {
         String rules = RECORDED.getOrDefault(scenario.name(), "");
         for (Matcher word = WORD.matcher(rules); word.find(); ) {
             if (JSON_LITERALS.contains(word.group())) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 
-/** Lists of rules as nobody would write them, the same for the same seed. */
+/** Generates random rulesets, reproducibly for a given seed. */
 final class SomeRules {
 
     static final List<Integer> PORTS = List.of(22, 111, 3128, 5900, 8006);
@@ -48,7 +48,7 @@ final class SomeRules {
         return all.get(random.nextInt(all.size()));
     }
 
-    /** An address that the calling host has. */
+    /** Returns an address of the client host. */
     String source() {
         if (ipv6) {
             return random.nextInt(2) == 0
@@ -66,7 +66,7 @@ final class SomeRules {
         };
     }
 
-    /** Sets as {@code ipset restore} takes them. */
+    /** Returns sets in {@code ipset restore} format. */
     String sets() {
         StringBuilder sets = new StringBuilder();
         for (String name : List.of("one", "two")) {
@@ -83,17 +83,17 @@ final class SomeRules {
         return sets.toString();
     }
 
-    /** As {@code iptables-restore} takes it: chains lead to later ones alone, so that there is no circle. */
+    /** Returns rules in {@code iptables-restore} format. Chains only jump to later chains, so there are no loops. */
     String iptables() {
         int chains = 1 + random.nextInt(4);
         StringBuilder text = new StringBuilder("*filter\n:INPUT %s [0:0]\n".formatted(one(List.of("ACCEPT", "DROP"))));
         for (int i = 0; i < chains; i++) {
             text.append(":C%d - [0:0]\n".formatted(i));
         }
-        // Answers to the host's own packets are nobody's question.
+        // Replies to the host's own packets are not under test.
         text.append("-A INPUT -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT\n");
         if (ipv6) {
-            // Without it nobody finds the host.
+            // Required for neighbor discovery.
             text.append("-A INPUT -p ipv6-icmp -j ACCEPT\n");
         }
         for (int chain = -1; chain < chains; chain++) {
@@ -209,7 +209,7 @@ final class SomeRules {
         return text.toString();
     }
 
-    /** As {@code nft -f} takes it. */
+    /** Returns rules in {@code nft -f} format. */
     String nftables() {
         int chains = 1 + random.nextInt(4);
         StringBuilder text = new StringBuilder("table inet some {\n");
@@ -222,7 +222,7 @@ final class SomeRules {
                             one(networks.subList(1, networks.size()))));
         }
         text.append("  map nothing { type ifname : verdict; }\n");
-        // A chain has to be there before a rule leads to it.
+        // A chain must exist before a rule jumps to it.
         for (int chain = chains - 1; chain >= -1; chain--) {
             text.append(
                     chain < 0
@@ -291,7 +291,7 @@ final class SomeRules {
                         "tcp flags & (fin|syn|rst|ack) != syn ",
                         "meta mark & 0x3 == 0x1 ",
                         "fib daddr type local ")));
-            // Beside an address nft leaves it out of its list, whatever it says.
+            // Next to an address match, nft omits nfproto from its listing, whatever the value.
             case 6 ->
                 text.append(text.isEmpty() ? "meta nfproto " : "meta l4proto ")
                         .append(text.toString().endsWith("nfproto ") ? one(List.of("ipv4 ", "ipv6 ")) : "tcp ");

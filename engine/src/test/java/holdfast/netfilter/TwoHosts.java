@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Two network namespaces with a cable between them: one listens and has a packet filter of its own, the other has so many
- * addresses that it can call from anywhere. Nothing leaves them.
+ * Two network namespaces connected by a veth pair. One listens and has its own packet filter; the other can connect
+ * from many source addresses. No traffic leaves them.
  */
 final class TwoHosts implements AutoCloseable {
 
@@ -58,7 +58,7 @@ final class TwoHosts implements AutoCloseable {
             ready.readLine();
         }
         answers.readLine();
-        // The first packet waits until the two have found each other, and a call does not.
+        // The first packet is delayed by neighbor discovery, and a test connection does not wait that long.
         for (int look = 0;
                 look < 50
                         && !call(List.of("2001:db8:1::2"), ADDRESS6, ports.subList(0, 1))
@@ -86,7 +86,7 @@ final class TwoHosts implements AutoCloseable {
                 .start();
     }
 
-    /** Runs a script as root on this machine, which fails with its first command that does. */
+    /** Runs a script as root on this machine and stops at the first failing command. */
     private static String run(String script) throws IOException, InterruptedException {
         Process shell = new ProcessBuilder("/bin/sh", "-ec", script)
                 .redirectErrorStream(true)
@@ -99,12 +99,12 @@ final class TwoHosts implements AutoCloseable {
         return said;
     }
 
-    /** Runs a script where the listener is. */
+    /** Runs a script in the listener's namespace. */
     String on(String script) throws IOException, InterruptedException {
         return run("ip netns exec %s /bin/sh -e <<'END'\n%s\nEND\n".formatted(host, script));
     }
 
-    /** Starts another program where the listener is, and waits for its first line. */
+    /** Starts another program in the listener's namespace and waits for its first line of output. */
     void start(String... command) throws IOException {
         List<String> words = new ArrayList<>(List.of("ip", "netns", "exec", host));
         words.addAll(List.of(command));
@@ -114,7 +114,7 @@ final class TwoHosts implements AutoCloseable {
         others.getLast().inputReader(UTF_8).readLine();
     }
 
-    /** Which of these calls got in. */
+    /** Returns which of these connections succeeded. */
     List<Boolean> call(List<String> from, String to, List<Integer> ports) throws IOException {
         for (int i = 0; i < from.size(); i++) {
             calls.write("%s %s %d\n".formatted(from.get(i), to, ports.get(i)));
@@ -133,7 +133,7 @@ final class TwoHosts implements AutoCloseable {
         try {
             run("ip netns del %s; ip netns del %s".formatted(host, caller));
         } catch (IOException | IllegalStateException e) {
-            throw new IllegalStateException("the namespaces are left: " + e.getMessage(), e);
+            throw new IllegalStateException("failed to delete the namespaces: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

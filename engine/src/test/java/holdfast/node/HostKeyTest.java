@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class HostKeyTest {
 
-    /** A key of some type with some bytes in it. */
+    /** Returns a dummy key of the given type. */
     private static HostKey key(String type, int seed) {
         byte[] name = type.getBytes(StandardCharsets.US_ASCII);
         byte[] blob = new byte[4 + name.length + 36];
@@ -22,15 +22,15 @@ class HostKeyTest {
     }
 
     @Test
-    void theFingerprintIsWhatSshKeygenPrints() {
-        // ssh-keygen -lf of a key made for this test.
+    void fingerprintMatchesSshKeygen() {
+        // Output of ssh-keygen -lf for a key generated for this test.
         assertThat(HostKey.of("ssh-ed25519", "AAAAC3NzaC1lZDI1NTE5AAAAIPo5ylDtGoO1VstMuKpXg0VKrFHGjbtZFxFHDAnCRtRL")
                         .orElseThrow())
                 .hasToString("ssh-ed25519 SHA256:IOxnt1r9HdB+QH2VcLMnVBLieg7nsublNVvSPp1r+9U");
     }
 
     @Test
-    void whatIsNotTheKeyThatItSaysItIsIsNone() {
+    void malformedOrMismatchedKeyIsRejected() {
         String right = key("ssh-rsa", 1).base64();
         assertThat(HostKey.of("ssh-rsa", right)).isPresent();
         assertThat(HostKey.of("ssh-ed25519", right)).as("another type").isEmpty();
@@ -46,7 +46,7 @@ class HostKeyTest {
     }
 
     @Test
-    void anyWordsAreLookedAtWithoutTrouble() {
+    void arbitraryTextIsRejectedWithoutException() {
         Property.tries(300).forAll(Gen.text(), Gen.text(), (type, base64) -> {
             assertThat(HostKey.of(type, base64)).isEmpty();
             assertThat(HostKey.of("ssh-rsa", base64)).isEmpty();

@@ -102,7 +102,7 @@ class ChannelsTest {
         server.start();
     }
 
-    /** A key of localhost with its own certificate. */
+    /** Generates a key for localhost with a self-signed certificate. */
     static Path keys(Path store, String algorithm) throws Exception {
         keytool(
                 "-genkeypair",
@@ -178,9 +178,9 @@ class ChannelsTest {
 
     // ------------------------------------------------------------------ webhook
 
-    /** As the Standard Webhooks specification has it, reckoned here a second time. */
+    /** Recomputes the signature independently, following the Standard Webhooks specification. */
     @Test
-    void aWebhookIsSignedOverIdTimeAndBody() throws Exception {
+    void webhookSignatureCoversIdTimestampAndBody() throws Exception {
         List<Seen> seen = answering();
         Notice notice = notice();
         byte[] key = "a key of some length, 32 bytes..".getBytes(StandardCharsets.UTF_8);
@@ -200,9 +200,9 @@ class ChannelsTest {
                         + Base64.getEncoder().encodeToString(mac.doFinal(signed.getBytes(StandardCharsets.UTF_8))));
     }
 
-    /** The published sample of Standard Webhooks. */
+    /** The published example from Standard Webhooks. */
     @Test
-    void aSecretIsReadAsTheReferenceLibrariesReadIt() {
+    void secretIsDecodedLikeReferenceLibraries() {
         assertThat(signed("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"))
                 .isEqualTo("v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=")
                 .isEqualTo(signed("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"));
@@ -219,7 +219,7 @@ class ChannelsTest {
     }
 
     @Test
-    void aServerThatIsBusyIsTriedAgainWithTheSameId() throws Exception {
+    void busyServerIsRetriedWithSameId() throws Exception {
         List<Seen> seen = answering(503, 429, 204);
         webhook(Optional.empty(), SOON).send(notice());
         assertThat(seen).hasSize(3);
@@ -229,7 +229,7 @@ class ChannelsTest {
     }
 
     @Test
-    void aServerThatSaysNeverIsNotTriedAgain() throws Exception {
+    void permanentErrorIsNotRetried() throws Exception {
         List<Seen> seen = answering(404);
         WebhookChannel channel = webhook(Optional.empty(), SOON);
         assertThatThrownBy(() -> channel.send(notice()))
@@ -242,7 +242,7 @@ class ChannelsTest {
     }
 
     @Test
-    void aServerThatNeverRecoversIsGivenUp() throws Exception {
+    void retriesAreLimited() throws Exception {
         List<Seen> seen = answering(500, 500, 500, 500, 500, 500, 500, 500);
         WebhookChannel channel = webhook(Optional.empty(), Duration.ofMinutes(5));
         assertThatThrownBy(() -> channel.send(notice())).hasMessageContaining("500");
@@ -257,9 +257,9 @@ class ChannelsTest {
         assertThat(seen).hasSize(1);
     }
 
-    /** An answer that never ends must not hold up a scan. */
+    /** An endless response must not block a scan. */
     @Test
-    void aServerWhoseAnswerNeverEndsIsGivenUp() throws Exception {
+    void endlessResponseTimesOut() throws Exception {
         server.createContext("/endless", exchange -> {
             exchange.sendResponseHeaders(200, 0);
             try {
@@ -284,7 +284,7 @@ class ChannelsTest {
     }
 
     @Test
-    void aRedirectionIsNotFollowed() throws Exception {
+    void redirectIsNotFollowed() throws Exception {
         List<Seen> seen = answering(307);
         WebhookChannel channel = webhook(Optional.empty(), SOON);
         assertThatThrownBy(() -> channel.send(notice())).hasMessageContaining("redirection");
@@ -292,7 +292,7 @@ class ChannelsTest {
     }
 
     @Test
-    void aServerWithAStrangeCertificateGetsNothing() {
+    void serverWithUntrustedCertificateReceivesNothing() {
         List<Seen> seen = answering();
         WebhookChannel channel = new WebhookChannel(
                 URI.create("https://localhost:%d/".formatted(server.getAddress().getPort())),
@@ -307,7 +307,7 @@ class ChannelsTest {
     }
 
     @Test
-    void onlyHttpsIsAWebhook() {
+    void webhookRequiresValidHttpsUrl() {
         for (String address : List.of(
                 "http://example.com/",
                 "ftp://example.com/",
@@ -325,15 +325,15 @@ class ChannelsTest {
     }
 
     @Test
-    void aFileWithoutCertificatesIsToldSo() throws IOException {
+    void caFileWithoutCertificatesIsRejected() throws IOException {
         Path nothing = Files.writeString(directory.resolve("nothing.pem"), "hello\n");
         assertThatThrownBy(() -> Trust.with(nothing)).isInstanceOf(NotifyException.class);
         assertThatThrownBy(() -> Trust.with(directory.resolve("missing.pem"))).isInstanceOf(NotifyException.class);
     }
 
-    /** The way is tried before there is anything to tell: with a question that changes nothing. */
+    /** The channel is tested in advance, with a request that has no side effects. */
     @Test
-    void aWebhookIsLookedAtWithoutTellingIt() throws Exception {
+    void webhookPreflightSendsNoNotification() throws Exception {
         List<Seen> seen = answering(405);
         webhook(Optional.empty(), SOON).look();
         assertThat(seen).hasSize(1);
@@ -348,7 +348,7 @@ class ChannelsTest {
     }
 
     @Test
-    void aCommandIsLookedAtWithoutRunningIt() throws Exception {
+    void commandPreflightDoesNotRunCommand() throws Exception {
         Path file = directory.resolve("ran");
         new CommandChannel("touch '%s'".formatted(file), SOON).look();
         assertThat(file).doesNotExist();
@@ -360,7 +360,7 @@ class ChannelsTest {
     // ------------------------------------------------------------------ command
 
     @Test
-    void aCommandGetsTheNoticeOnItsStandardInput() throws Exception {
+    void commandReceivesNoticeOnStandardInput() throws Exception {
         Path file = directory.resolve("told.json");
         new CommandChannel("cat >'%s'".formatted(file), SOON).send(notice());
         assertThat(JsonMapper.builder()
@@ -372,25 +372,25 @@ class ChannelsTest {
     }
 
     @Test
-    void aCommandThatFailsIsToldWithItsLastLine() {
+    void failedCommandIsReportedWithLastLine() {
         assertThatThrownBy(() -> new CommandChannel("echo one; echo two >&2; exit 3", SOON).send(notice()))
                 .isInstanceOf(NotifyException.class)
                 .hasMessageContaining("status 3: two");
     }
 
-    /** With all that it has started: nothing is left behind. */
+    /** Its child processes are killed as well. */
     @Test
-    void aCommandThatHangsIsEnded() throws Exception {
+    void hungCommandIsKilled() throws Exception {
         Path child = directory.resolve("child.pid");
         String command = "sleep 300 & echo $! >'%s'; sleep 300".formatted(child);
         assertThatThrownBy(() -> new CommandChannel(command, Duration.ofSeconds(1)).send(notice()))
                 .isInstanceOf(NotifyException.class)
-                .hasMessageContaining("did not end");
+                .hasMessageContaining("timed out");
         Await.processEnded(Files.readString(child));
     }
 
     @Test
-    void aCommandNeedNotReadItsInput() throws Exception {
+    void commandNeedNotReadItsInput() throws Exception {
         new CommandChannel("exec 0<&-; true", SOON).send(notice("x".repeat(1 << 20)));
     }
 
@@ -408,7 +408,7 @@ class ChannelsTest {
     }
 
     @Test
-    void aMailHasItsRecipientBehindTheOptions() throws Exception {
+    void mailRecipientFollowsOptions() throws Exception {
         new MailChannel(sendmail().toString(), "ops@example.com", SOON).send(notice());
         assertThat(Files.readString(directory.resolve("arguments"))).isEqualTo("-i\n--\nops@example.com\n");
         String message = Files.readString(directory.resolve("message"));
@@ -425,9 +425,9 @@ class ChannelsTest {
                 .contains("CRITICAL pve1: newly failing: sshd.root-login: root may log in");
     }
 
-    /** What a node said cannot become a header, a second message or the end of this one. */
+    /** Node output cannot inject a header, start a second message or end this one. */
     @Test
-    void whatANodeSaysStaysInTheBody() {
+    void nodeOutputStaysInMailBody() {
         String message = MailMessage.of(
                 notice("x\nBcc: everybody@example.com\n.\n\u001b[2J\u202e"), Optional.empty(), "ops@example.com");
         String[] parts = message.split("\n\n", 2);
@@ -437,7 +437,7 @@ class ChannelsTest {
     }
 
     @Test
-    void whatIsNoAddressIsRefused() {
+    void invalidMailAddressIsRejected() {
         for (String address : List.of("", "-oQ/tmp", "a b@example.com", "a@b\nBcc: c@d", "a@-b", "|sh", "a;b@c")) {
             assertThat(MailChannel.isAddress(address)).as(address).isFalse();
             assertThatThrownBy(() -> new MailChannel("/usr/sbin/sendmail", address, SOON))
@@ -448,7 +448,7 @@ class ChannelsTest {
     }
 
     @Test
-    void aNoticeOfTheSameNewsHasTheSameId() {
+    void identicalNoticesHaveSameId() {
         assertThat(notice().id())
                 .isEqualTo(notice().id())
                 .isNotEqualTo(notice("other").id());

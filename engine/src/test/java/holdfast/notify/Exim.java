@@ -16,7 +16,9 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 
-/** A real mail server on this machine's loopback, that keeps what it takes: with STARTTLS on one port, TLS on another. */
+/**
+ * A real mail server on loopback that stores the mail it accepts. It offers STARTTLS on one port and TLS on another.
+ */
 final class Exim implements AutoCloseable {
 
     static final String USER = "ops@example.com";
@@ -28,7 +30,11 @@ final class Exim implements AutoCloseable {
     final int port;
     final int tlsPort;
 
-    /** @param keys a PKCS #12 file with one entry, its password "changeit" */
+    /**
+     * Starts the server.
+     *
+     * @param keys a PKCS #12 file with one entry and the password "changeit"
+     */
     Exim(Path directory, Path keys) throws Exception {
         this.directory = directory;
         this.log = directory.resolve("exim.out");
@@ -122,7 +128,7 @@ final class Exim implements AutoCloseable {
         }
     }
 
-    /** All that it took, as soon as there is so much. */
+    /** Waits for the given number of messages and returns the mailbox. */
     String mail(int messages) throws Exception {
         Path box = directory.resolve("box/mail");
         long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
@@ -133,7 +139,8 @@ final class Exim implements AutoCloseable {
             }
             Thread.sleep(50);
         }
-        throw new AssertionError("no mail came: " + Files.readString(log) + log("main") + log("reject") + log("panic"));
+        throw new AssertionError(
+                "no mail was received: " + Files.readString(log) + log("main") + log("reject") + log("panic"));
     }
 
     private String log(String name) throws IOException {

@@ -54,16 +54,16 @@ class NotificationTest {
         return Notification.of(run, before.conditions(), Optional.empty(), Optional::empty, ALL);
     }
 
-    /** Who sets up a fleet with a hundred findings is not told of each of them; of critical ones he is. */
+    /** On a new fleet with a hundred findings, only the critical ones trigger a notification. */
     @Test
-    void theFirstRunTellsWhatIsCriticalOnly() {
+    void firstRunNotifiesOnlyOfCriticalFindings() {
         Notification telling = first(day(0, node("pve1", root(Status.FAIL), time(Status.FAIL))));
         assertThat(words(telling)).containsExactly("pve1 newly failing sshd.root-login");
         assertThat(telling.events().get(0).topics()).containsExactly(Topic.CRITICAL);
     }
 
     @Test
-    void theFirstRunIsComparedWithABaselineWhereThereIsOne() {
+    void firstRunIsComparedWithBaselineIfPresent() {
         Run approved = day(0, node("pve1", root(Status.FAIL), time(Status.PASS)));
         Notification telling = Notification.of(
                 day(1, node("pve1", root(Status.FAIL), time(Status.FAIL))),
@@ -98,7 +98,7 @@ class NotificationTest {
     }
 
     @Test
-    void nothingIsToldTwiceForTheSameState() {
+    void unchangedStateIsNotNotifiedTwice() {
         Notification one = first(day(0, node("pve1", root(Status.FAIL), time(Status.PASS))));
         Notification two = next(day(1, node("pve1", root(Status.FAIL), time(Status.PASS))), one);
         assertThat(two.events()).isEmpty();
@@ -106,7 +106,7 @@ class NotificationTest {
     }
 
     @Test
-    void whatBeginsChangesAndEndsIsToldOnceEach() {
+    void newChangedAndFixedFailuresAreEachNotifiedOnce() {
         Notification zero = first(day(0, node("pve1", time(Status.PASS))));
         Notification began = next(day(1, node("pve1", time(Status.FAIL))), zero);
         assertThat(words(began)).containsExactly("pve1 newly failing time.skew");
@@ -119,9 +119,9 @@ class NotificationTest {
                 .containsExactly("pve1 newly failing time.skew");
     }
 
-    /** What could not be sent is not remembered: the next run sends it. */
+    /** An undelivered event is not stored as sent, so the next run sends it. */
     @Test
-    void whatWasNotSentIsToldWithTheNextRun() {
+    void undeliveredEventIsSentByNextRun() {
         Notification zero = first(day(0, node("pve1", time(Status.PASS))));
         Notification lost = next(day(1, node("pve1", time(Status.FAIL))), zero);
         assertThat(lost.events()).isNotEmpty();
@@ -129,20 +129,20 @@ class NotificationTest {
                 .containsExactly("pve1 newly failing time.skew");
     }
 
-    /** A node that goes and comes back is told so; its old failures are no news, and were not mended meanwhile. */
+    /** Only the outage and the recovery are notified. The node's old failures are neither new nor fixed in between. */
     @Test
-    void aNodeThatIsDownForANightBringsNoOldNewsBack() {
+    void temporaryOutageDoesNotRepeatOldFailures() {
         Notification zero = first(day(0, node("pve1", root(Status.FAIL), time(Status.FAIL))));
         Notification down = next(day(1, silent("pve1", "sshd.root-login", "time.skew")), zero);
-        assertThat(words(down)).containsExactly("pve1 does not answer");
+        assertThat(words(down)).containsExactly("pve1 unreachable");
         Notification stillDown = next(day(2, silent("pve1", "sshd.root-login", "time.skew")), down);
         assertThat(stillDown.events()).isEmpty();
         Notification up = next(day(3, node("pve1", root(Status.FAIL), time(Status.FAIL))), stillDown);
-        assertThat(words(up)).containsExactly("pve1 answers again");
+        assertThat(words(up)).containsExactly("pve1 reachable again");
     }
 
     @Test
-    void aCheckThatCannotBeToldForANightIsNotMended() {
+    void temporarilyUnknownCheckIsNotReportedAsFixed() {
         Notification zero = first(day(0, node("pve1", time(Status.FAIL))));
         Notification untold = next(day(1, node("pve1", time(Status.UNKNOWN))), zero);
         assertThat(words(untold)).containsExactly("pve1 now unknown time.skew");
@@ -151,7 +151,7 @@ class NotificationTest {
     }
 
     @Test
-    void aNodeThatIsGoneIsToldOnceAndTakesItsFailuresAlong() {
+    void removedNodeIsNotifiedOnceAndItsFailuresAreDropped() {
         Notification zero = first(day(0, node("pve1", time(Status.FAIL)), node("pve2", time(Status.FAIL))));
         Notification gone = next(day(1, node("pve1", time(Status.FAIL))), zero);
         assertThat(words(gone)).containsExactly("pve2 gone");
@@ -160,20 +160,20 @@ class NotificationTest {
                 .containsExactly("pve3 new");
     }
 
-    /** A cluster has no name while none of its members answers. */
+    /** The cluster name is unknown while all members are unreachable. */
     @Test
-    void aClusterThatIsDownIsNotGone() {
+    void unreachableClusterIsNotRemoved() {
         Finding votes = finding("cluster.votes", Severity.HIGH, Status.FAIL, "a vote is missing");
         Run up = run(0, List.of(node("pve1", time(Status.PASS))), cluster("lab", "aa", List.of("pve1"), votes));
         Notification zero = first(up);
         Notification down = next(day(1, silent("pve1", "time.skew")), zero);
-        assertThat(words(down)).containsExactly("pve1 does not answer");
+        assertThat(words(down)).containsExactly("pve1 unreachable");
         Run back = run(2, List.of(node("pve1", time(Status.PASS))), cluster("lab", "aa", List.of("pve1"), votes));
-        assertThat(words(next(back, down))).containsExactly("pve1 answers again");
+        assertThat(words(next(back, down))).containsExactly("pve1 reachable again");
     }
 
     @Test
-    void onlyTheTopicsThatAreWantedAreTold() {
+    void onlySelectedTopicsAreNotified() {
         Notification zero = first(day(0, node("pve1", root(Status.PASS), time(Status.PASS))));
         Run worse = day(1, node("pve1", root(Status.FAIL), time(Status.FAIL)));
         assertThat(words(Notification.of(
@@ -185,7 +185,7 @@ class NotificationTest {
     }
 
     @Test
-    void anExpiredWaiverIsToldOnceWithItsOwner() {
+    void expiredWaiverIsNotifiedOnceWithOwner() {
         Run run = day(0, node("pve1", time(Status.FAIL)))
                 .withWaivers(List.of(new WaiverReview(
                         Runs.waiver("time.skew", "2026-10-31"),
@@ -199,10 +199,10 @@ class NotificationTest {
     }
 
     @Test
-    void aRunThatFailsIsToldOnceUntilOneGoesThrough() {
+    void failedRunIsNotifiedOnceUntilRunSucceeds() {
         Notification zero = first(day(0, node("pve1", time(Status.PASS))));
         Notification failed = Notification.ofFailure("no inventory", zero.conditions(), ALL);
-        assertThat(words(failed)).containsExactly("run the run failed");
+        assertThat(words(failed)).containsExactly("run run failed");
         assertThat(Notification.ofFailure("no inventory", failed.conditions(), ALL)
                         .events())
                 .isEmpty();
@@ -210,17 +210,17 @@ class NotificationTest {
         assertThat(words(through)).containsExactly("run run succeeded again");
     }
 
-    /** A failure before anything was ever told is not the state that the fleet was in. */
+    /** A run that fails before the first notification does not establish the state of the fleet. */
     @Test
-    void afterAFailedStartTheFirstRunIsStillTheFirst() {
+    void firstSuccessfulRunAfterFailureCountsAsFirst() {
         Notification failed = Notification.ofFailure("no inventory", Map.of(), ALL);
         Notification through = next(day(1, node("pve1", time(Status.FAIL))), failed);
         assertThat(words(through)).containsExactly("run run succeeded again");
     }
 
-    /** It still fails: nobody may read that it was mended. */
+    /** The check still fails, so it must not be reported as fixed. */
     @Test
-    void aFailureThatIsWaivedIsNotToldAsMended() {
+    void waivedFailureIsNotReportedAsFixed() {
         Notification failing = first(day(0, node("pve1", root(Status.FAIL))));
         Notification waived = next(day(1, node("pve1", root(Status.WAIVED))), failing);
         assertThat(words(waived)).containsExactly("pve1 waived sshd.root-login");
@@ -230,7 +230,7 @@ class NotificationTest {
     }
 
     @Test
-    void twoExpiredWaiversForTheSameAreToldOnce() {
+    void twoExpiredWaiversForSameFindingAreNotifiedOnce() {
         WaiverReview old = new WaiverReview(
                 Runs.waiver("time.skew", "2025-01-01"), WaiverReview.State.EXPIRED, 1, "expired after 2025-01-01");
         WaiverReview late = new WaiverReview(
@@ -242,14 +242,14 @@ class NotificationTest {
     }
 
     @Test
-    void whatWasNotDeliveredIsAllThatTheNextRunTells() {
+    void nextRunResendsOnlyUndeliveredEvents() {
         Notification zero = first(day(0, node("pve1", root(Status.PASS), time(Status.PASS))));
         Run worse = day(1, node("pve1", root(Status.FAIL), time(Status.PASS)));
         Notification lost = next(worse, zero);
         Notification again =
                 Notification.of(worse, lost.withoutEvents(zero.conditions()), Optional.empty(), Optional::empty, ALL);
         assertThat(words(again)).containsExactly("pve1 newly failing sshd.root-login");
-        // Also where it was the first of all: what began in between is not swallowed with it.
+        // If the very first notification was lost, failures that began since then are still reported.
         Notification firstLost = first(worse);
         Run more = day(2, node("pve1", root(Status.FAIL), time(Status.FAIL)));
         assertThat(words(Notification.of(

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Mail over SMTP: how a server is named, and what one of Debian's makes of it. */
+/** Mail over SMTP: server URL parsing, and delivery to Debian's Exim. */
 final class SmtpChannelTest {
 
     private static final Instant NOW = Instant.parse("2026-11-22T04:00:05Z");
@@ -42,7 +42,7 @@ final class SmtpChannelTest {
         "smtp://a+b@[2001:db8::1]:2525, STARTTLS, 2001:db8::1, 2525, a+b",
         "smtp+plain://localhost, NONE, localhost, 25, ''",
     })
-    void aServerIsNamedAsAnAddress(String text, SmtpServer.Encryption encryption, String host, int port, String user) {
+    void serverUrlIsParsed(String text, SmtpServer.Encryption encryption, String host, int port, String user) {
         assertThat(SmtpServer.of(text))
                 .isEqualTo(
                         new SmtpServer(encryption, host, port, user.isEmpty() ? Optional.empty() : Optional.of(user)));
@@ -58,7 +58,7 @@ final class SmtpChannelTest {
         "smtp+plain://ops@mail.example.com, without encryption",
         "smtp://mail.example.com/hunter2, smtp://[USER@]HOST",
     })
-    void aMistakeIsToldWithoutWhatMayBeSecret(String text, String told) {
+    void invalidUrlIsReportedWithoutSecrets(String text, String told) {
         assertThatThrownBy(() -> SmtpServer.of(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(told)
@@ -77,9 +77,9 @@ final class SmtpChannelTest {
                 Duration.ofSeconds(20));
     }
 
-    /** A server that takes the connection and says nothing must not hold up a scan. */
+    /** A server that accepts the connection and never responds must not block a scan. */
     @Test
-    void aServerThatIsSilentIsGivenUp() throws Exception {
+    void unresponsiveServerTimesOut() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             SmtpChannel channel = new SmtpChannel(
                     SmtpServer.of("smtp+plain://127.0.0.1:" + silent.getLocalPort()),
@@ -91,14 +91,14 @@ final class SmtpChannelTest {
                     Duration.ofMillis(300));
             assertThatThrownBy(channel::look)
                     .isInstanceOf(NotifyException.class)
-                    .hasMessageContaining("end within");
+                    .hasMessageContaining("timed out");
         }
     }
 
-    /** It has the mail: whoever counted that as a failure would send it with each run. */
+    /** The server has accepted the mail. Counting this as a failure would resend it on every run. */
     @Test
     @Tag("integration")
-    void aServerThatTakesItAndSaysNoMoreHasTakenIt() throws Exception {
+    void missingQuitReplyStillCountsAsDelivered() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> takingOneMail(socket));
             new SmtpChannel(
@@ -113,7 +113,7 @@ final class SmtpChannelTest {
         }
     }
 
-    /** Answers up to the end of the message, and is silent from then on. */
+    /** Responds up to the end of the message, then stops responding. */
     private static void takingOneMail(ServerSocket socket) {
         try (Socket one = socket.accept()) {
             BufferedReader lines = new BufferedReader(new InputStreamReader(one.getInputStream(), US_ASCII));
@@ -128,7 +128,7 @@ final class SmtpChannelTest {
                 message = line.equals("DATA") || (message && !end);
             }
         } catch (IOException e) {
-            // The other side has left.
+            // The client has disconnected.
         }
     }
 
@@ -144,7 +144,7 @@ final class SmtpChannelTest {
 
         @BeforeAll
         static void start() throws Exception {
-            // Exim reads and writes there as a user of its own.
+            // Exim accesses this directory as its own user.
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
             Path keys = ChannelsTest.keys(directory.resolve("server.p12"), "RSA");
             exim = new Exim(Files.createDirectories(directory.resolve("exim")), keys);
@@ -161,7 +161,7 @@ final class SmtpChannelTest {
         }
 
         @Test
-        void mailArrivesWithALoginOverStarttlsAndOverTls() throws Exception {
+        void authenticatedMailIsDeliveredOverStarttlsAndTls() throws Exception {
             Notice notice = Notice.test("desk", NOW);
             channel(starttls(Exim.USER), Exim.PASSWORD, "ops@example.com", trust)
                     .send(notice);
@@ -179,7 +179,7 @@ final class SmtpChannelTest {
                             "To: ops@example.com",
                             "Subject: holdfast: test notification",
                             "Message-ID: <" + notice.id() + "@desk>");
-            // Received over TLS, by somebody who had logged in.
+            // Received over TLS from an authenticated client.
             assertThat(mail.split("with esmtpsa", -1)).hasSize(3);
             String body = mail.substring(mail.indexOf("\n\n") + 2);
             assertThat(new String(
@@ -189,29 +189,29 @@ final class SmtpChannelTest {
         }
 
         @Test
-        void whatAServerWouldNotTakeShowsBeforeThereIsAnything() throws Exception {
+        void preflightDetectsRejections() throws Exception {
             channel(starttls(Exim.USER), Exim.PASSWORD, "ops@example.com", trust)
                     .look();
             assertThatThrownBy(() -> channel(starttls(Exim.USER), "wrong", "ops@example.com", trust)
                             .look())
                     .isInstanceOf(NotifyException.class)
-                    .hasMessageContaining("did not accept the login of ops@example.com")
+                    .hasMessageContaining("rejected the login for ops@example.com")
                     .hasMessageContaining("535");
             assertThatThrownBy(() -> channel(starttls(""), "", "nobody@example.com", trust)
                             .look())
-                    .hasMessageContaining("takes no mail to nobody@example.com")
+                    .hasMessageContaining("rejected the recipient nobody@example.com")
                     .hasMessageContaining("no such user here");
             assertThatThrownBy(() -> channel(starttls(""), "", "ops@example.com", Optional.empty())
                             .look())
                     .hasMessageContaining("--notify-ca");
             assertThatThrownBy(() -> channel("smtp://127.0.0.2:" + exim.port, "", "ops@example.com", trust)
                             .look())
-                    .hasMessageContaining("there is no connection");
+                    .hasMessageContaining("cannot connect to the server");
         }
 
-        /** The certificate is of another name: whoever has it is not who was meant. */
+        /** The certificate was issued for a different host name. */
         @Test
-        void aServerOfAnotherNameIsNotBelieved() {
+        void certificateForAnotherHostIsRejected() {
             assertThatThrownBy(() -> channel("smtps://ip6-localhost:" + exim.tlsPort, "", "ops@example.com", trust)
                             .look())
                     .isInstanceOf(NotifyException.class);

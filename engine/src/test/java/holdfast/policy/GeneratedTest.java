@@ -9,18 +9,18 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What is generated from the table of keys is what is checked in; {@code -Dgolden.write=true} rewrites it. */
+/** The committed files match what is generated from the table of keys. {@code -Dgolden.write=true} regenerates them. */
 final class GeneratedTest {
 
     @Test
-    void theSchemaForEditorsIsTheOneOfTheTable() throws IOException {
+    void editorSchemaIsUpToDate() throws IOException {
         String schema = schema();
         compare(Path.of("../inventories/schema/policy.schema.json"), schema);
         compare(Path.of("src/main/resources/holdfast/policy/policy.schema.json"), schema);
     }
 
     @Test
-    void theReferencePageIsTheOneOfTheTable() throws IOException {
+    void referencePageIsUpToDate() throws IOException {
         compare(Path.of("../docs/policy.md"), PolicyPages.markdown());
     }
 

@@ -24,11 +24,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A policy is its profile with the layers merged over it, and every mistake in a layer is told. */
+/** A policy is its profile with the layers merged on top, and every error in a layer is reported. */
 final class PoliciesTest {
 
     @Test
-    void theBaselineHoldsTheDocumentedDefaults() {
+    void baselineHasDocumentedDefaults() {
         Policy policy = Policies.builtIn().base();
 
         assertThat(policy.profile()).isEqualTo("baseline");
@@ -61,7 +61,7 @@ final class PoliciesTest {
     }
 
     @Test
-    void aLaterFileIsMergedOverAnEarlierOne(@TempDir Path dir) throws IOException {
+    void laterFileOverridesEarlierFile(@TempDir Path dir) throws IOException {
         Path one = Files.writeString(dir.resolve("one.yml"), """
             profile: enhanced
             time: {servers: [a.example.com], max_offset_ms: 70}
@@ -85,7 +85,7 @@ final class PoliciesTest {
     }
 
     @Test
-    void aFileThatSetsNothingIsNoted(@TempDir Path dir) throws IOException {
+    void emptyFileIsNoted(@TempDir Path dir) throws IOException {
         Path empty = Files.writeString(dir.resolve("empty.yml"), "\n");
         Path template = Files.writeString(dir.resolve("template.yml"), "---\n# sshd:\n#   root_login: no\n");
         Problems problems = new Problems();
@@ -97,7 +97,7 @@ final class PoliciesTest {
     }
 
     @Test
-    void aReasonAndAnOwnerMayBeInAnyLanguage() {
+    void reasonAndOwnerAcceptAnyLanguage() {
         String waivers = "waivers: [{check: a.b, nodes: [pve1], reason: \"%s\", owner: \"%s\", expires: 2027-01-01}]";
         Problems problems = new Problems();
         Policies.of(yaml(waivers.formatted("در بهار تمدید می\u200cشود", "مریم 👩\u200d🔧")), problems);
@@ -108,18 +108,18 @@ final class PoliciesTest {
     }
 
     @Test
-    void aTypographicQuoteIsNamed() {
+    void typographicQuoteIsReported() {
         Problems problems = new Problems();
         Policies.of(yaml("sshd: {root_login: “no”}"), problems);
 
         assertThat(problems.list())
                 .singleElement()
                 .asString()
-                .endsWith("not \"“no”\": the quote “ is part of the value; use \" or '");
+                .endsWith("not \"“no”\": the typographic quote “ is part of the value; use \" or '");
     }
 
     @Test
-    void theMistakesOfEachFileAreToldWithItsName(@TempDir Path dir) throws IOException {
+    void errorsIncludeTheirFileName(@TempDir Path dir) throws IOException {
         Path one = Files.writeString(dir.resolve("one.yml"), "certificates: {warn_days: 5}\ntyme: {}\n");
         Path two = Files.writeString(dir.resolve("two.yml"), "certificates: {fail_days: 6}\n");
         Problems problems = new Problems();
@@ -128,11 +128,11 @@ final class PoliciesTest {
         assertThat(problems.list())
                 .extracting(problem -> problem.where().file().replaceFirst(".*/", ""))
                 .containsExactlyInAnyOrder("one.yml", "two.yml", "none.yml");
-        assertThat(problems.list().toString()).contains("did you mean time?", "must not be more than", "no such file");
+        assertThat(problems.list().toString()).contains("did you mean time?", "must not exceed", "no such file");
     }
 
     @Test
-    void aHostMayHaveItsOwnProfileUnderWhatTheFileSays() {
+    void policyFileOverridesHostProfile() {
         Problems problems = new Problems();
         Policies file = Policies.of(yaml("certificates: {warn_days: 33}"), problems);
         Policy policy = file.merge(yaml("profile: enhanced"), problems);
@@ -141,7 +141,7 @@ final class PoliciesTest {
     }
 
     @Test
-    void yamlsBooleansMeanYesAndNo() {
+    void yamlBooleansMeanYesAndNo() {
         for (String no : List.of("no", "false", "off", "'no'")) {
             assertThat(read("sshd: {root_login: " + no + ", password_authentication: " + no + "}")
                             .sshd()
@@ -152,13 +152,13 @@ final class PoliciesTest {
     }
 
     @Test
-    void anEmptySectionChangesNothing() {
+    void emptySectionChangesNothing() {
         assertThat(read("sshd:\ntime:\n")).isEqualTo(Policies.builtIn().base());
         assertThat(read("")).isEqualTo(Policies.builtIn().base());
     }
 
     @Test
-    void aWaiverIsRead() {
+    void waiverIsParsed() {
         assertThat(read("waivers: [{check: a.b, nodes: ['pve*'], reason: r, owner: o, expires: 2027-01-31}]")
                         .waivers())
                 .containsExactly(new Waiver("a.b", List.of("pve*"), "r", "o", LocalDate.of(2027, 1, 31)));
@@ -172,35 +172,35 @@ final class PoliciesTest {
                 "`sshd: {rootlogin: no}` | `p:1:8: unknown key sshd.rootlogin; did you mean root_login?`",
                 "`ssh: {}` | `p:1:1: unknown key ssh; did you mean sshd?`",
                 "`root_login: no` | `p:1:1: unknown key root_login; did you mean sshd.root_login?`",
-                "`cluster: {colour: 1}` | `p:1:11: unknown key cluster.colour; it can be require_quorum, min_margin, min_links`",
+                "`cluster: {colour: 1}` | `p:1:11: unknown key cluster.colour; valid keys are require_quorum, min_margin, min_links`",
                 "`profile: strict` | `p:1:10: profile must be baseline | enhanced, not \"strict\"`",
                 "`sshd: {root_login: maybe}` | `p:1:20: sshd.root_login must be no | prohibit-password | yes, not \"maybe\"`",
-                "`sshd: no` | `p:1:7: sshd is a map with root_login, root_login_from_peers, password_authentication, max_auth_tries, break_glass, authorized_keys, not a boolean`",
+                "`sshd: no` | `p:1:7: sshd must be a map with root_login, root_login_from_peers, password_authentication, max_auth_tries, break_glass, authorized_keys, not a boolean`",
                 "`sshd: {break_glass: ops}` | `p:1:21: sshd.break_glass must be a list of Linux user names, not \"ops\"`",
                 "`sshd: {break_glass: [Ops]}` | `p:1:22: sshd.break_glass: \"Ops\" is not a Linux user name such as ops`",
-                "`sshd: {break_glass: [ops, ops]}` | `p:1:27: sshd.break_glass: ops stands here twice`",
-                "`sshd: {break_glass: [[ops]]}` | `p:1:22: sshd.break_glass must be a list of Linux user names; this item is a list`",
-                "`time: {max_skew_ms: 0}` | `p:1:21: time.max_skew_ms must be a whole number from 1 to 3600000, not \"0\"`",
-                "`time: {max_skew_ms: 0x10}` | `p:1:21: time.max_skew_ms must be a whole number from 1 to 3600000, not \"0x10\"`",
-                "`time: {max_skew_ms: }` | `p:1:20: time.max_skew_ms must be a whole number from 1 to 3600000, not nothing`",
+                "`sshd: {break_glass: [ops, ops]}` | `p:1:27: sshd.break_glass: ops is listed twice`",
+                "`sshd: {break_glass: [[ops]]}` | `p:1:22: sshd.break_glass must be a list of Linux user names, but this item is a list`",
+                "`time: {max_skew_ms: 0}` | `p:1:21: time.max_skew_ms must be an integer from 1 to 3600000, not \"0\"`",
+                "`time: {max_skew_ms: 0x10}` | `p:1:21: time.max_skew_ms must be an integer from 1 to 3600000, not \"0x10\"`",
+                "`time: {max_skew_ms: }` | `p:1:20: time.max_skew_ms must be an integer from 1 to 3600000, not an empty value`",
                 "`time: {servers: ['a b']}` | `p:1:18: time.servers: \"a b\" is not a host name or address`",
-                "`pveproxy: {port: 65536}` | `p:1:18: pveproxy.port must be a whole number from 1 to 65535, not \"65536\"`",
+                "`pveproxy: {port: 65536}` | `p:1:18: pveproxy.port must be an integer from 1 to 65535, not \"65536\"`",
                 "`pveproxy: {addresses: [pve1]}` | `p:1:24: pveproxy.addresses: \"pve1\" is not an IP address`",
                 "`firewall: {enabled: 2}` | `p:1:21: firewall.enabled must be true | false, not \"2\"`",
-                "`firewall: {admin_networks: [10.0.0.1/24]}` | `p:1:29: firewall.admin_networks: 10.0.0.1/24 has host bits set: write 10.0.0.0/24`",
+                "`firewall: {admin_networks: [10.0.0.1/24]}` | `p:1:29: firewall.admin_networks: 10.0.0.1/24 has host bits set: use 10.0.0.0/24`",
                 "`firewall: {admin_networks: [10.0.0.0/33]}` | `p:1:29: firewall.admin_networks: \"10.0.0.0/33\" is not a network such as 10.0.0.0/24`",
                 "`certificates: {fail_days: 31}` | `p:1:27: certificates.fail_days (31) must not exceed certificates.warn_days (30)`",
-                "`cluster: {min_links: 9}` | `p:1:22: cluster.min_links must be a whole number from 1 to 8, not \"9\"`",
+                "`cluster: {min_links: 9}` | `p:1:22: cluster.min_links must be an integer from 1 to 8, not \"9\"`",
                 "`backup: {to: '/mnt/my nas'}` | `p:1:14: backup.to must be a directory such as /mnt/pve/nas/holdfast or root@backup.example.com:/srv/pve, or an empty string, not \"/mnt/my nas\"`",
                 "`backup: {recipients: [AGE-SECRET-KEY-1QQ]}` | `p:1:23: backup.recipients: this is a private key, which decrypts all backups and must not be in a policy; get the public key with age-keygen -y`",
-                "`waivers: [{check: a.b}]` | `p:1:11: waivers: this waiver lacks nodes, reason, owner, expires; all of check, nodes, reason, owner, expires are required`",
-                "`waivers: [{check: a.b, nodes: [x], reason: r, owner: o, expires: 2027-02-30}]` | `p:1:66: waivers.expires: there is no day 2027-02-30`",
+                "`waivers: [{check: a.b}]` | `p:1:11: waivers: this waiver is missing nodes, reason, owner, expires; all of check, nodes, reason, owner, expires are required`",
+                "`waivers: [{check: a.b, nodes: [x], reason: r, owner: o, expires: 2027-02-30}]` | `p:1:66: waivers.expires: invalid date 2027-02-30`",
                 "`waivers: [{check: a.b, nodes: [x], reason: r, owner: o, expires: soon}]` | `p:1:66: waivers.expires must be a date such as 2026-12-31, not \"soon\"`",
                 "`waivers: [{check: a.b, nodes: [], reason: r, owner: o, expires: 2027-01-01}]` | `p:1:31: waivers.nodes is empty: list the nodes, or use [\"*\"] for all nodes`",
                 "`waivers: {}` | `p:1:10: waivers must be a list of maps, each with check, nodes, reason, owner, expires, not a map`",
-                "`[sshd]` | `p:1:1: a policy is a map of keys such as sshd:, not a list`",
+                "`[sshd]` | `p:1:1: a policy must be a map with keys such as 'sshd', not a list`",
             })
-    void aMistakeSaysWhatWouldBeRight(String yaml, String message) {
+    void errorStatesExpectedValue(String yaml, String message) {
         Problems problems = new Problems();
         Policies unused = Policies.of(yaml(yaml), problems);
 
@@ -210,7 +210,7 @@ final class PoliciesTest {
     }
 
     @Test
-    void allMistakesAreToldAtOnce() {
+    void allErrorsAreReportedTogether() {
         Problems problems = new Problems();
         Policies.builtIn().check(yaml("sshd: {a: 1, b: 2}\ntime: {max_skew_ms: x}\n"), problems);
 
@@ -220,7 +220,7 @@ final class PoliciesTest {
     }
 
     @Test
-    void theDigestChangesWithThePolicyAndOnlyWithIt() {
+    void digestChangesOnlyWithPolicy() {
         Policy baseline = Policies.builtIn().base();
         Policy other = read("time: {max_skew_ms: 501}");
 
@@ -232,7 +232,7 @@ final class PoliciesTest {
     }
 
     @Test
-    void consentToOneRunIsNoPartOfThePolicyThatAReportTells() {
+    void perRunConsentIsNotPartOfReportedPolicy() {
         Policy policy = read("access: { administrators: [alice@pve] }");
         assertThat(policy.access().revokeInUse()).isFalse();
         assertThat(policy.revokingInUse().access().revokeInUse()).isTrue();
@@ -240,7 +240,7 @@ final class PoliciesTest {
     }
 
     @Test
-    void theSchemaAcceptsTheProfilesAndRefusesUnknownKeys() throws Exception {
+    void schemaAcceptsValidPolicyAndRejectsUnknownKeys() throws Exception {
         String text = Files.readString(Path.of("../inventories/schema/policy.schema.json"));
         Schema schema = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
                 .getSchema(text);
@@ -271,15 +271,15 @@ final class PoliciesTest {
     }
 
     @Test
-    void aFileOfRootsStartsAtThePolicyAndIsRefusedByCause(@TempDir Path dir) throws IOException {
+    void caFileIsRelativeToPolicyAndValidated(@TempDir Path dir) throws IOException {
         Files.writeString(
                 dir.resolve("roots.pem"),
                 "\ufeff" + Pem.authority(Instant.now().plusSeconds(90)).replace("\n", "\r\n"));
         Files.writeString(dir.resolve("key.pem"), "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n");
         Path policy = dir.resolve("policy.yml");
         Map<String, String> wrong = Map.of(
-                "none.pem", "there is no file none.pem",
-                "key.pem", "holds no certificate",
+                "none.pem", "file not found: none.pem",
+                "key.pem", "contains no certificate",
                 "", "",
                 "roots.pem", "");
         for (Map.Entry<String, String> one : wrong.entrySet()) {

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Whoever asks again and again is not taken for somebody who guesses passwords. */
+/** Repeated polling must not look like password guessing. */
 final class QuorumPollTest {
 
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
@@ -45,7 +45,7 @@ final class QuorumPollTest {
         }
     };
 
-    /** How often a node that fails in a phase is asked in an hour of waiting. */
+    /** Returns how many logins are attempted in one hour on a node that fails in the given phase. */
     private int attempts(Phase phase, boolean passwordLogin, boolean sudoPassword) throws InterruptedException {
         return attempts(new NodeException(phase, "no"), passwordLogin, sudoPassword);
     }
@@ -90,26 +90,26 @@ final class QuorumPollTest {
     }
 
     @Test
-    void aNodeThatDoesNotAnswerIsAskedEachTime() throws InterruptedException {
+    void unreachableNodeIsRetriedOnEveryPoll() throws InterruptedException {
         assertThat(attempts(Phase.CONNECT, true, true)).isEqualTo(720);
     }
 
     @Test
-    void aLoginThatIsRefusedIsTriedMoreAndMoreSeldom() throws InterruptedException {
+    void rejectedLoginIsRetriedWithBackoff() throws InterruptedException {
         assertThat(attempts(Phase.AUTHENTICATE, false, false)).isBetween(10, 20);
-        // A node that is booting refuses everybody; what sudo would be told has not been tried yet.
+        // A booting node rejects all logins, and the sudo password has not been tried yet.
         assertThat(attempts(Phase.AUTHENTICATE, false, true)).isBetween(10, 20);
     }
 
-    /** Nobody has said no to the password: the node may let us in when its /etc/pve answers again. */
+    /** The password was not rejected: the login can succeed once /etc/pve responds again. */
     @Test
-    void aLoginThatHangsIsTriedAgainWithAPasswordToo() throws InterruptedException {
+    void hungLoginIsRetriedEvenWithPassword() throws InterruptedException {
         NodeException hung = new NodeException(new TimeoutException(), Phase.AUTHENTICATE, "no end");
         assertThat(attempts(hung, true, false)).isBetween(10, 20);
     }
 
     @Test
-    void aPasswordThatIsRefusedIsNotTriedAgain() throws InterruptedException {
+    void rejectedPasswordIsNotRetried() throws InterruptedException {
         assertThat(attempts(Phase.AUTHENTICATE, true, false)).isEqualTo(1);
         assertThat(attempts(Phase.BECOME, false, true)).isEqualTo(1);
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
-/** Which member a node is that does not answer. */
+/** Matches unreachable nodes to cluster members. */
 final class SilentMembersTest {
 
     private static final Map<String, Collection<String>> ONE = Map.of("pve3", List.of("10.0.0.3", "fd00::3"));
@@ -26,7 +26,7 @@ final class SilentMembersTest {
     }
 
     @Test
-    void anAddressSaysMoreThanAName() {
+    void addressTakesPrecedenceOverName() {
         SilentMembers silent = of(node("a", "10.0.0.3", 22), node("pve3", "10.0.1.3", 22));
         assertThat(silent.placed()).containsOnlyKeys("a", "pve3").containsEntry("a", new Seat(0, "pve3", true));
         assertThat(silent.isIn(1, "pve3")).isTrue();
@@ -34,16 +34,16 @@ final class SilentMembersTest {
     }
 
     @Test
-    void aNameThatTwoClustersMissPlacesNobody() {
+    void nameMissingFromTwoClustersIsAmbiguous() {
         assertThat(of(node("pve3", "pve3.example", 22)).placed()).isEmpty();
     }
 
     @Test
-    void twoMachinesAreNotOneMember() {
+    void twoMachinesCannotBeOneMember() {
         SilentMembers ports = of(node("a", "10.0.0.3", 22), node("b", "10.0.0.3", 2222));
         assertThat(ports.placed()).isEmpty();
         assertThat(ports.disputed()).containsOnlyKeys("a", "b");
-        // One machine under two names is.
+        // One machine listed under two names can be.
         assertThat(of(node("a", "10.0.0.3", 22), node("b", "10.0.0.3", 22)).placed())
                 .containsOnlyKeys("a", "b");
     }

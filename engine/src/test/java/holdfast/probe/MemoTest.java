@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 final class MemoTest {
 
     @Test
-    void whatItHoldsIsGivenUpBeforeTheMemoryRunsOut() throws IOException {
+    void entriesAreEvictedBeforeMemoryRunsOut() throws IOException {
         assertThat(OwnJvm.run("-Xmx48m", Filling.class)).containsExactly("200000000");
     }
 
-    /** Tells how many bytes went through one. */
+    /** Prints how many bytes passed through one memo. */
     static final class Filling {
         public static void main(String[] args) {
             Memo<Integer, byte[]> memo = new Memo<>();

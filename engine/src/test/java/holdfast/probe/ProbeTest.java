@@ -32,59 +32,59 @@ final class ProbeTest {
     }
 
     @Test
-    void whatIsUnderstoodIsKnown() {
+    void parsedOutputIsKnown() {
         assertThat(QUOTIENT.read(source("6", "2"))).isEqualTo(Reading.known(3));
     }
 
     @Test
-    void anExceptionInAParserIsUnknown() {
-        assertThat(why(NUMBER.read(source("seven", "1")))).contains("a.number was not understood");
+    void parserExceptionIsUnknown() {
+        assertThat(why(NUMBER.read(source("seven", "1")))).contains("failed to parse the output of a.number");
     }
 
     @Test
-    void anExceptionWhereTwoAreJoinedIsUnknown() {
-        assertThat(why(QUOTIENT.read(source("6", "0")))).contains("does not fit together");
+    void combinerExceptionIsUnknown() {
+        assertThat(why(QUOTIENT.read(source("6", "0")))).contains("the collected data is inconsistent");
     }
 
     @Test
-    void theFirstReasonIsKept() {
+    void originalReasonIsPreserved() {
         assertThat(why(QUOTIENT.read(source("6", "2").silent("b.number", "it hangs"))))
                 .isEqualTo("it hangs");
     }
 
     @Test
-    void aFailedCommandIsUnknownWithItsComplaint() {
+    void failedCommandIsUnknownWithItsError() {
         assertThat(why(NUMBER.read(new FakeSource().fails("a.number", 3, "\n  no such thing \nmore"))))
                 .isEqualTo("a.number: no such thing");
         assertThat(why(NUMBER.read(new FakeSource().fails("a.number", 3, "")))).isEqualTo("a.number: exit status 3");
     }
 
     @Test
-    void halfAnAnswerIsNone() {
+    void truncatedOutputIsUnknown() {
         assertThat(why(NUMBER.read(new FakeSource().gives("a.number", new Output(0, "6", "", true)))))
-                .contains("more than is kept");
+                .contains("exceeded the size limit");
     }
 
     @Test
-    void anAttemptIsAlwaysKnown() {
+    void attemptIsAlwaysKnown() {
         assertThat(Probe.attempt(NUMBER).read(source("x", "1"))).isInstanceOf(Reading.Known.class);
     }
 
     @Test
-    void whatTwoProbesShareRunsOnce() {
+    void sharedCommandRunsOnce() {
         assertThat(Probe.both(QUOTIENT, NUMBER, Integer::sum).commands().map(ProbeCommand::name))
                 .containsExactly("a.number", "b.number");
     }
 
     @Test
-    void aFakeNodeKnowsNothingByItself() {
+    void fakeSourceFailsOnUnstubbedCommand() {
         assertThatThrownBy(() -> NUMBER.read(new FakeSource()))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("has no output for probe");
     }
 
     @Test
-    void aShapesNameAndLimitAreChecked() {
+    void commandNameAndTimeoutAreValidated() {
         assertThatThrownBy(() -> new ProbeCommand("A b", "", Duration.ofSeconds(1)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new ProbeCommand("a", "", Duration.ZERO)).isInstanceOf(IllegalArgumentException.class);

@@ -26,7 +26,7 @@ final class SectionsTest {
     }
 
     @Test
-    void theShellFunctionsPrintWhatTheTestsSay() throws IOException, InterruptedException {
+    void shellFunctionsMatchTestFixtures() throws IOException, InterruptedException {
         assertThat(shell("""
                         section a printf 'one\\ntwo\\n'
                         contents b /nonexistent/file
@@ -46,7 +46,7 @@ final class SectionsTest {
     }
 
     @Test
-    void anAbsentFileIsEmptyAndAnUnreadableOneUnknown() {
+    void absentFileIsEmptyAndUnreadableFileIsUnknown() {
         Sections sections = Sections.parse(TEXT);
         assertThat(sections.file("a")).isEqualTo(Reading.known(Optional.of("one\ntwo")));
         assertThat(sections.file("b")).isEqualTo(Reading.known(Optional.empty()));
@@ -56,7 +56,7 @@ final class SectionsTest {
     }
 
     @Test
-    void aCutOffSectionIsLeftOut() {
+    void truncatedSectionIsOmitted() {
         Map<String, Sections.Section> whole = Sections.parse(TEXT).all();
         for (int end = 0; end < TEXT.length(); end++) {
             Sections cut = Sections.parse(TEXT.substring(0, end));
@@ -70,14 +70,14 @@ final class SectionsTest {
     }
 
     @Test
-    void aSecondAnswerDoesNotReplaceTheFirst() {
+    void duplicateSectionDoesNotReplaceFirst() {
         assertThat(Sections.parse(Answers.section("a", "true one") + Answers.section("a", "forged"))
                         .text("a"))
                 .isEqualTo(Reading.known("true one"));
     }
 
     @Test
-    void noTextThrows() {
+    void arbitraryTextNeverThrows() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             assertThat(Sections.parse(text)).isNotNull();
             assertThat(Sections.parse("#: a\n" + text + "\n#= 0\n").section("a"))

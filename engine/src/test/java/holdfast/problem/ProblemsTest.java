@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Mistakes are told together, each once, and cannot move the cursor. */
+/** Errors are reported together, without duplicates or terminal control characters. */
 final class ProblemsTest {
 
     @Test
-    void allOfThemAreToldTogetherAndEachOnce() {
+    void problemsAreReportedTogetherWithoutDuplicates() {
         Problems problems = new Problems();
         problems.add(new Where("a.yml", 3, 5), "wrong");
         problems.add(new Where("a.yml", 3, 5), "wrong");
@@ -22,12 +22,12 @@ final class ProblemsTest {
     }
 
     @Test
-    void whatIsShownHoldsNoControlCharacters() {
+    void controlCharactersAreEscaped() {
         assertThat(new Problem(Where.in("a\u001b[2J"), "b\nc")).hasToString("a\\x1b[2J: b\\x0ac");
     }
 
     @Test
-    void theNearestWordIsFound() {
+    void closestWordIsSuggested() {
         List<String> keys = List.of("root_login", "root_login_from_peers", "break_glass");
 
         assertThat(Problems.didYouMean("rootlogin", keys)).contains("root_login");

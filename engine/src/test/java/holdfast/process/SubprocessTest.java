@@ -20,7 +20,7 @@ final class SubprocessTest {
     }
 
     @Test
-    void programThatExceedsTheOutputLimitIsKilled() throws Exception {
+    void programThatExceedsOutputLimitIsKilled() throws Exception {
         assertThat(Subprocess.run(shell("exec yes"), GENEROUS, 10_000, 0).output())
                 .hasSize(10_001);
         Subprocess.Result exact = Subprocess.run(shell("printf 1234; exit 3"), GENEROUS, 4, 0);
@@ -29,7 +29,7 @@ final class SubprocessTest {
     }
 
     @Test
-    void captureKeepsTheEndOfLongOutput() throws Exception {
+    void captureKeepsEndOfLongOutput() throws Exception {
         try (Subprocess process = Subprocess.start(shell("seq 200000; cat"))) {
             Subprocess.Capture output = process.captureOutput();
             process.write("input\n");
@@ -39,7 +39,7 @@ final class SubprocessTest {
     }
 
     @Test
-    void closeAfterTimeoutKillsTheProgram() throws Exception {
+    void closeAfterTimeoutKillsProgram() throws Exception {
         ProcessHandle program;
         try (Subprocess process = Subprocess.start(shell("echo $$; exec sleep 600"))) {
             String id = new BufferedReader(new InputStreamReader(process.stdout(), StandardCharsets.UTF_8)).readLine();

@@ -33,7 +33,7 @@ final class ApiEndpointTest {
     }
 
     @Test
-    void listenersWithTheirAddressesAndProcesses() {
+    void listenersHaveAddressesAndProcesses() {
         assertThat(parse(new ApiAnswer()
                                 .listeners(ApiAnswer.PVEPROXY
                                         + "\nLISTEN 0 128 [::1]:8006 [::]:* users:((\"socat\",pid=1,fd=5))\n"
@@ -52,7 +52,7 @@ final class ApiEndpointTest {
     }
 
     @Test
-    void theAnswerAndTheChain() {
+    void statusAndCertificateChainAreParsed() {
         String leaf = Pem.node(FakeSource.NOW);
         ApiEndpoint endpoint = parse(new ApiAnswer().serves(leaf + Pem.authority(FakeSource.NOW)));
         assertThat(endpoint.connected()).isTrue();
@@ -63,16 +63,18 @@ final class ApiEndpointTest {
     }
 
     @Test
-    void thatNobodyVouchesForTheClustersCaIsNoReasonForSilence() {
+    void untrustedClusterCaIsNotConnectionError() {
         ApiEndpoint endpoint = parse(new ApiAnswer()
                 .tls("depth=0 OU=PVE Cluster Node\nverify error:num=20:unable to get local issuer certificate\n"
                         + "CONNECTED(00000003)\nstatus 124"));
         assertThat(endpoint.complaint()).isEmpty();
     }
 
-    /** pveproxy's workers of before a reload go on for some seconds: nobody is blamed for what they serve. */
+    /**
+     * Old pveproxy workers keep running for a few seconds after a reload. Their certificate must not cause a finding.
+     */
     @Test
-    void whatAnOldWorkerServesIsAskedAgain(@TempDir Path dir) throws IOException, InterruptedException {
+    void certificateFromOldWorkerIsQueriedAgain(@TempDir Path dir) throws IOException, InterruptedException {
         String before = Pem.node(FakeSource.NOW);
         String after = Pem.node(FakeSource.NOW.plusSeconds(86400));
         Files.writeString(dir.resolve("before.pem"), before);
@@ -90,7 +92,7 @@ final class ApiEndpointTest {
         assertThat(asked(dir, 8006).chain()).containsExactlyElementsOf(Certificates.parse(after));
     }
 
-    /** The probe's script on this machine, with the files and programs of a directory before its own. */
+    /** Runs the probe script locally, using the files and programs in the given directory. */
     private static ApiEndpoint asked(Path dir, int port) throws IOException, InterruptedException {
         String script =
                 ApiEndpoint.probe(port).commands().findFirst().orElseThrow().command();
@@ -103,7 +105,10 @@ final class ApiEndpointTest {
         return ApiEndpoint.parse(Sections.parse(printed));
     }
 
-    /** With the genuine openssl on both sides: what the client may not ask for would look like a refusal. */
+    /**
+     * Uses real openssl on both sides, because a protocol that the client cannot offer would look like a rejection by
+     * the server.
+     */
     @ParameterizedTest
     @CsvSource(nullValues = "refused", textBlock = """
                     -tls1 -cipher ALL:@SECLEVEL=0       | TLSv1 with   | refused
@@ -113,7 +118,7 @@ final class ApiEndpointTest {
                     -tls1_3                           | refused      | refused
                     """, delimiter = '|')
     @Tag("integration")
-    void whatAServerAcceptsThatItShouldNot(
+    void weakProtocolsAndCiphersAreDetected(
             String server, @Nullable String outdated, @Nullable String staticKey, @TempDir Path dir)
             throws IOException, InterruptedException {
         Files.createDirectories(dir.resolve("etc/pve/local"));
@@ -180,7 +185,7 @@ final class ApiEndpointTest {
     }
 
     @Test
-    void aRefusedConnectionIsNoConnection() {
+    void refusedConnectionIsNotConnected() {
         ApiEndpoint endpoint =
                 parse(new ApiAnswer().tls("4007:error:8000006F:system library::Connection refused\nconnect:errno=111"));
         assertThat(endpoint.connected()).isFalse();
@@ -189,14 +194,14 @@ final class ApiEndpointTest {
     }
 
     @Test
-    void nothingListens() {
+    void portWithoutListenerIsNotQueried() {
         ApiEndpoint endpoint = parse(new ApiAnswer().listeners(""));
         assertThat(endpoint.listeners()).isEmpty();
         assertThat(endpoint.asked()).isEmpty();
     }
 
     @Test
-    void aCutOffAnswerNeverHoldsAStatus() {
+    void truncatedOutputNeverHasStatus() {
         String text = new ApiAnswer().serves(Pem.node(FakeSource.NOW)).text();
         for (int end = 0; end < text.stripTrailing().length(); end++) {
             Reading<ApiEndpoint> reading = ApiEndpoint.probe(8006)
@@ -208,7 +213,7 @@ final class ApiEndpointTest {
     }
 
     @Test
-    void noTextThrows() {
+    void arbitraryTextNeverThrows() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             assertThat(ApiEndpoint.probe(8006).read(new FakeSource().answers("proxmox.api-endpoint", text)))
                     .isNotNull();

@@ -12,8 +12,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * What Ceph says, as its source has it for Quincy to Tentacle (src/mon/Monitor.cc, src/mon/MDSMonitor.cc, src/mgr/DaemonServer.cc,
- * src/ceph.in), and a report that was printed by a genuine one (github.com/ceph/ceph/pull/39455).
+ * Ceph output as defined in the source of Quincy to Tentacle (src/mon/Monitor.cc, src/mon/MDSMonitor.cc,
+ * src/mgr/DaemonServer.cc, src/ceph.in), and one report from a real cluster (github.com/ceph/ceph/pull/39455).
  */
 final class CephDaemonsTest {
 
@@ -34,7 +34,7 @@ final class CephDaemonsTest {
     }
 
     @Test
-    void daemonsAreThoseThatCephListsForTheHost() {
+    void daemonsAreListedPerHost() {
         assertThat(on("pve2", NODES).names()).containsExactly("mon.pve2", "osd.2", "osd.10");
         assertThat(on("pve1", NODES).and(on("pve2", NODES)).ids().get(CephDaemons.Type.OSD))
                 .containsExactlyInAnyOrder("0", "1", "2", "10");
@@ -42,13 +42,13 @@ final class CephDaemonsTest {
     }
 
     @Test
-    void aClusterThatNeverHadAFileSystemHasNoPartForIt() {
+    void clusterWithoutCephFsHasNoMdsSection() {
         assertThat(on("a", "{\"mon\":{\"a\":[\"a\"]},\"osd\":{},\"mgr\":{}}").names())
                 .containsExactly("mon.a");
     }
 
     @Test
-    void aListThatIsNoneIsNotTaken() {
+    void invalidNodeListIsUnknown() {
         for (String odd : List.of(
                 "",
                 "{}",
@@ -63,7 +63,7 @@ final class CephDaemonsTest {
     }
 
     @Test
-    void allDaemonsOfOneTypeAreAskedAboutAtOnce() {
+    void daemonsOfOneTypeAreQueriedTogether() {
         CephDaemons lost =
                 new CephDaemons(Map.of(CephDaemons.Type.OSD, Set.of("10", "2"), CephDaemons.Type.MON, Set.of("pve2")));
         assertThat(lost.okToStop(CephDaemons.Type.OSD)
@@ -76,7 +76,7 @@ final class CephDaemonsTest {
     }
 
     @Test
-    void onlyTheSentenceThatQuorumIsPreservedIsAYesForAMonitor() {
+    void monitorIsSafeToStopOnlyIfQuorumIsPreserved() {
         assertThat(word(CephDaemons.Type.MON, 0, "\n", "quorum should be preserved (a,b) after stopping [c]", "c"))
                 .startsWith("yes: ");
         assertThat(word(CephDaemons.Type.MON, 0, "\n", "invalid mon(s) specified: [c]", "c"))
@@ -93,11 +93,12 @@ final class CephDaemonsTest {
     }
 
     @Test
-    void disksAreFreeWhereTheReportSaysSoOfAllOfThem() {
+    void osdsAreSafeToStopOnlyIfReportCoversAll() {
         String report =
                 "\n{\"ok_to_stop\":true,\"osds\":[0,1,5],\"num_ok_pgs\":163,\"num_not_ok_pgs\":0,\"ok_become_degraded\":[\"1.0\",\"1.1\"]}\n";
         assertThat(word(CephDaemons.Type.OSD, 0, report, "", "5", "0")).startsWith("yes: ");
-        assertThat(word(CephDaemons.Type.OSD, 0, report, "", "5", "7")).isEqualTo("unknown: it did not speak of osd.7");
+        assertThat(word(CephDaemons.Type.OSD, 0, report, "", "5", "7"))
+                .isEqualTo("unknown: the response does not include osd.7");
         assertThat(word(CephDaemons.Type.OSD, 0, report.replace("true", "false"), "", "5"))
                 .startsWith("no: ");
         assertThat(word(CephDaemons.Type.OSD, 0, report.replace("true", "null"), "", "5"))
@@ -121,7 +122,7 @@ final class CephDaemonsTest {
     }
 
     @Test
-    void aFileSystemNeedsAServerThatTakesOver() {
+    void mdsIsSafeToStopOnlyWithStandby() {
         assertThat(word(CephDaemons.Type.MDS, 0, "\n", "should be safe to stop a", "a"))
                 .startsWith("yes: ");
         assertThat(word(
@@ -134,7 +135,7 @@ final class CephDaemonsTest {
     }
 
     @Test
-    void whatIsNoAnswerOfCephIsNone() {
+    void failedCephCommandIsUnknown() {
         for (CephDaemons.Type type : CephDaemons.Type.values()) {
             assertThat(word(type, 1, "", "[errno 110] RADOS timed out (error connecting to the cluster)", "1"))
                     .startsWith("unknown: [errno 110]");

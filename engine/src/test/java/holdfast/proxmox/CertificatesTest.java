@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 final class CertificatesTest {
 
-    /** pvenode lists the same files with what it understood of them: the values to compare with. */
+    /** Returns pvenode's listing of the same files, which provides the expected values. */
     private static List<JsonNode> listed(String transcript) {
         JsonNode all = JsonMapper.builder().build().readTree(Transcripts.read(transcript));
         return Stream.iterate(0, i -> i < all.size(), i -> i + 1).map(all::get).toList();
@@ -43,7 +43,7 @@ final class CertificatesTest {
                 "certs/custom-expired.stdout",
                 "quorate-pve9/pvenode-cert-info.stdout"
             })
-    void whatProxmoxReadsInItsCertificatesIsReadHereToo(String transcript) {
+    void parsedValuesMatchPvenode(String transcript) {
         assertThat(listed(transcript)).isNotEmpty().allSatisfy(one -> {
             List<Certificates.Certificate> read =
                     Certificates.parse(one.get("pem").asString());
@@ -59,7 +59,7 @@ final class CertificatesTest {
     }
 
     @Test
-    void theNamesOfANodesCertificate() {
+    void nodeCertificateNamesAreParsed() {
         Certificates.Certificate node = Certificates.parse(pem("certs/self-ca-pvenode-info.stdout", "pve-ssl.pem"))
                 .get(0);
         assertThat(node.subject()).isEqualTo("CN=cnode2,O=Proxmox Virtual Environment,OU=PVE Cluster Node");
@@ -68,7 +68,7 @@ final class CertificatesTest {
     }
 
     @Test
-    void aClientTakesItForTheseNames() {
+    void hostNamesAreMatchedLikeTlsClient() {
         Certificates.Certificate certificate = new Certificates.Certificate(
                 "CN=common.example.com",
                 "CN=CA",
@@ -92,7 +92,7 @@ final class CertificatesTest {
                         "a.b.lab.example.com",
                         "pve1.lan",
                         "pve1.example.com",
-                        // It stands there as a name.
+                        // Listed as a DNS name, not as an IP address.
                         "10.0.0.1",
                         "192.0.2.2"))
                 .noneMatch(certificate::isFor);
@@ -109,7 +109,7 @@ final class CertificatesTest {
     }
 
     @Test
-    void aCutOffCertificateIsNone() {
+    void truncatedCertificateIsIgnored() {
         String pem = pem("certs/self-ca-pvenode-info.stdout", "pve-ssl.pem").strip();
         for (int end = 0; end < pem.length(); end++) {
             assertThat(Certificates.parse(pem.substring(0, end)))
@@ -119,14 +119,14 @@ final class CertificatesTest {
     }
 
     @Test
-    void noMoreThanAFewAreTakenFromAFlood() {
+    void numberOfParsedCertificatesIsLimited() {
         assertThat(Certificates.parse(
                         pem("certs/self-ca-pvenode-info.stdout", "pve-ssl.pem").repeat(50)))
                 .hasSize(10);
     }
 
     @Test
-    void noTextThrows() {
+    void arbitraryTextNeverThrows() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             assertThat(Certificates.parse("-----BEGIN CERTIFICATE-----\n" + text + "\n-----END CERTIFICATE-----\n"))
                     .isEmpty();
@@ -147,7 +147,7 @@ final class CertificatesTest {
     private static final String AUTHORITY = pem("certs/custom-10days.stdout", "pve-root-ca.pem");
 
     @Test
-    void theCustomOneIsServedOnlyWithItsKey() {
+    void customCertificateIsServedOnlyWithItsKey() {
         String files = section("pve-ssl.pem", NODE)
                 + section("pveproxy-ssl.pem", CUSTOM)
                 + section("pve-root-ca.pem", AUTHORITY);
@@ -157,7 +157,7 @@ final class CertificatesTest {
     }
 
     @Test
-    void anAbsentCustomOneIsNotAnUnreadableOne() {
+    void absentCustomCertificateDiffersFromUnreadable() {
         assertThat(known(section("pve-ssl.pem", NODE)
                                 + absent("pveproxy-ssl.pem")
                                 + section("pve-root-ca.pem", AUTHORITY)

@@ -53,7 +53,7 @@ final class ClusterFilesTest {
     }
 
     @Test
-    void aClusterWithoutHaAndCorosync() {
+    void absentHaAndCorosyncFilesAreEmpty() {
         ClusterFiles files = read(absent("corosync.conf") + absent("manager") + section("agents", ""));
         assertThat(files.corosyncConf()).isEqualTo(Reading.known(Optional.empty()));
         assertThat(files.highAvailability()).isEqualTo(Reading.known(HighAvailabilityTest.NOTHING));
@@ -61,7 +61,7 @@ final class ClusterFilesTest {
     }
 
     @Test
-    void eachPartStandsForItself() {
+    void invalidPartDoesNotAffectOthers() {
         ClusterFiles files = read(WHOLE.replace("\"version\": 1,", "version 1"));
         assertThat(files.guests()).isEqualTo(Reading.unknown("/etc/pve/.vmlist is not a JSON object"));
         assertThat(files.highAvailability()).isInstanceOf(Reading.Known.class);
@@ -69,7 +69,7 @@ final class ClusterFilesTest {
     }
 
     @Test
-    void whatIsCutOffIsUnknownAndNeverAnotherAnswer() {
+    void truncatedPartIsUnknownNeverWrong() {
         ClusterFiles whole = read(WHOLE);
         for (int end = 0; end < WHOLE.length(); end++) {
             ClusterFiles cut = read(WHOLE.substring(0, end));
@@ -99,7 +99,7 @@ final class ClusterFilesTest {
     }
 
     @Test
-    void aFileSystemThatIsNotMountedIsUnknown() {
+    void unmountedFileSystemIsUnknown() {
         FakeSource source = new FakeSource()
                 .gives("cluster.files", new Output(45, "", "/etc/pve is not mounted: pve-cluster does not run"));
         assertThat(ClusterFiles.PROBE.read(source))
@@ -107,7 +107,7 @@ final class ClusterFilesTest {
     }
 
     @Test
-    void noTextThrows() {
+    void arbitraryTextNeverThrows() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             assertThat(read(section("vmlist", text)
                                     + section("manager", text)
@@ -118,7 +118,7 @@ final class ClusterFilesTest {
         });
     }
 
-    // ------------------------------------------------------------------ the command, under a real shell
+    // ------------------------------------------------------------------ the command in a real shell
 
     private static byte[] conf(Path directory, byte[] text) {
         try {
@@ -130,7 +130,7 @@ final class ClusterFilesTest {
         }
     }
 
-    /** All that corosync takes for {@code totem.key} (exec/coroparse.c), and what only looks like it. */
+    /** Every spelling that corosync accepts for {@code totem.key} (exec/coroparse.c), plus look-alikes. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -146,7 +146,7 @@ final class ClusterFilesTest {
                 "totem { key: " + SECRET,
                 "  key: x:" + SECRET + "\r"
             })
-    void theMembersSecretDoesNotLeaveTheNode(String line, @TempDir Path directory) {
+    void clusterSecretNeverLeavesNode(String line, @TempDir Path directory) {
         byte[] text = ("totem {\n  keyfile: /etc/corosync/authkey\n" + line + "\n  version: 2\n}\n")
                 .getBytes(StandardCharsets.ISO_8859_1);
         String printed = new String(conf(directory, text), StandardCharsets.ISO_8859_1);
@@ -158,7 +158,7 @@ final class ClusterFilesTest {
     }
 
     @Test
-    void aFileWithoutASecretComesAsItIs(@TempDir Path directory) {
+    void fileWithoutSecretIsUnchanged(@TempDir Path directory) {
         assertThat(Sections.parse(new String(
                                 conf(directory, CONF.getBytes(StandardCharsets.UTF_8)), StandardCharsets.UTF_8))
                         .file("corosync.conf"))
@@ -166,14 +166,14 @@ final class ClusterFilesTest {
     }
 
     @Test
-    void aFileThatIsNotThereIsToldSo(@TempDir Path directory) {
+    void missingFileIsReportedAsAbsent(@TempDir Path directory) {
         String printed = Sh.text(
                 directory, Perl.command(ClusterFiles.COMMON + "conf('corosync.conf', $ARGV[0]);", directory + "/none"));
         assertThat(Sections.parse(printed).file("corosync.conf")).isEqualTo(Reading.known(Optional.empty()));
     }
 
     @Test
-    void theWholeCommandReadsADirectory(@TempDir Path directory) throws IOException {
+    void completeCommandReadsDirectory(@TempDir Path directory) throws IOException {
         Path pve = Files.createDirectories(directory.resolve("pve"));
         Files.createDirectories(pve.resolve("nodes/pve1"));
         Files.createDirectories(pve.resolve("nodes/pve2"));
@@ -182,7 +182,7 @@ final class ClusterFilesTest {
         Files.writeString(pve.resolve("corosync.conf"), CONF.replace("totem {", "totem {\n  key : " + SECRET));
         Files.writeString(pve.resolve(".vmlist"), "{\n\"version\": 1,\n\"ids\": {}\n}\n");
         Files.writeString(pve.resolve("ha/manager_status"), "{\"master_node\":\"pve1\"}");
-        // pmxcfs keeps the text as it was written: without a line feed at its end.
+        // pmxcfs stores the text as written, without a final newline.
         Files.writeString(
                 pve.resolve("nodes/pve1/lrm_status"), "{\"mode\":\"active\",\"state\":\"active\",\"timestamp\":1}");
         Files.writeString(pve.resolve("pve-root-ca.pem"), CA);

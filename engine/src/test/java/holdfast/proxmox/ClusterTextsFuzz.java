@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import holdfast.testkit.Fuzzing;
 import java.util.Set;
 
-/** Any file of {@code /etc/pve} is read or refused: sections, a guest's configuration, JSON. */
+/** Any {@code /etc/pve} file is either parsed or rejected: section files, guest configurations and JSON. */
 public final class ClusterTextsFuzz {
 
     private ClusterTextsFuzz() {}
@@ -24,7 +24,7 @@ public final class ClusterTextsFuzz {
         Fuzzing.unlessRefused(() -> GuestConfig.parse("vm:100", text, Set.of()))
                 .ifPresent(guest -> require(
                         guest.leastMemory() >= 0 && guest.leastMemory() <= guest.memory(),
-                        "no guest needs more than it may take"));
+                        "a guest's minimum memory does not exceed its maximum"));
         Fuzzing.unlessRefused(() -> PmxcfsJson.object("file", text)).ifPresent(object -> {
             PmxcfsJson.text(object, "state");
             PmxcfsJson.inner(object, "ids");

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.testkit.Fuzzing;
 
-/** Any {@code corosync.conf} and any map of a running corosync is read or refused, and its votes can be counted. */
+/** Any {@code corosync.conf} or runtime map is either rejected or parsed into countable votes. */
 public final class CorosyncConfFuzz {
 
     private CorosyncConfFuzz() {}
@@ -17,7 +17,7 @@ public final class CorosyncConfFuzz {
     }
 
     private static void check(CorosyncConf conf) {
-        require(conf.votes() >= 0, "there are not fewer votes than none");
-        require(conf.nodes().size() <= CorosyncConf.MEMBER_LIMIT, "there are not more members than corosync takes");
+        require(conf.votes() >= 0, "the vote count is not negative");
+        require(conf.nodes().size() <= CorosyncConf.MEMBER_LIMIT, "the member count is within corosync's limit");
     }
 }

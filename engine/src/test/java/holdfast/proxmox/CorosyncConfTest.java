@@ -61,7 +61,7 @@ final class CorosyncConfTest {
             """;
 
     @Test
-    void allThatQuorumNeedsIsRead() {
+    void quorumSettingsAreParsed() {
         assertThat(CorosyncConf.parse(CONF))
                 .isEqualTo(new CorosyncConf(
                         "lab",
@@ -77,28 +77,28 @@ final class CorosyncConfTest {
     }
 
     @Test
-    void aVoteIsOneUnlessItIsTold() {
+    void votesDefaultToOne() {
         assertThat(CorosyncConf.parse("nodelist {\n node {\n ring0_addr: 10.0.0.1\n nodeid: 1\n }\n}\n")
                         .nodes())
                 .containsExactly(new CorosyncConf.ConfNode("10.0.0.1", 1, 1, List.of("10.0.0.1")));
     }
 
     @Test
-    void twoNodesMayBeSpecial() {
+    void twoNodeOptionIsParsed() {
         assertThat(CorosyncConf.parse("quorum {\n two_node: 1\n}\n").rules())
                 .isEqualTo(new CorosyncConf.Rules(true, true, false, 10_000, false, "lowest", false));
     }
 
     @Test
-    void aCommentedSectionIsNone() {
+    void commentedSectionIsIgnored() {
         assertThat(CorosyncConf.parse("# totem {\ntotem {\n # cluster_name: no\n cluster_name: yes\n}\n")
                         .clusterName())
                 .isEqualTo("yes");
     }
 
-    /** corosync takes the rest of a line as the value, whatever stands in it. */
+    /** corosync treats the entire rest of the line as the value. */
     @Test
-    void aCommentBehindAValueIsPartOfIt() {
+    void trailingCommentIsPartOfValue() {
         assertThat(CorosyncConf.parse("totem {\n cluster_name: east#2\n}\n").clusterName())
                 .isEqualTo("east#2");
         assertThatThrownBy(() -> CorosyncConf.parse("quorum {\n expected_votes: 3 # with the new one\n}\n"))
@@ -107,7 +107,7 @@ final class CorosyncConfTest {
     }
 
     @Test
-    void theLastOfTwoEqualKeysCounts() {
+    void lastDuplicateKeyWins() {
         CorosyncConf conf = CorosyncConf.parse("""
                 totem {
                   config_version: 4
@@ -143,15 +143,15 @@ final class CorosyncConfTest {
     }
 
     @Test
-    void aNumberThatIsNoneIsTold() {
+    void invalidNumberIsReported() {
         assertThatThrownBy(() -> CorosyncConf.parse(CONF.replace("nodeid: 2", "nodeid: two")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'two'");
     }
 
-    /** Between two sections the text looks whole; there the framing tells that it was cut. */
+    /** Text truncated between two sections looks complete; the framing detects that case. */
     @Test
-    void aCutOffFileHasNeverMoreVotesThanTheWholeOne() {
+    void truncatedFileNeverHasMoreVotes() {
         for (int end = 0; end < CONF.length(); end++) {
             try {
                 assertThat(CorosyncConf.parse(CONF.substring(0, end)).votes()).isLessThanOrEqualTo(4);
@@ -162,7 +162,7 @@ final class CorosyncConfTest {
     }
 
     @Test
-    void noTextThrowsAnythingElse() {
+    void arbitraryTextThrowsOnlyIllegalArgument() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             try {
                 assertThat(CorosyncConf.parse(text).nodes()).isNotNull();
@@ -173,7 +173,7 @@ final class CorosyncConfTest {
     }
 
     @Test
-    void whatNoCorosyncCanRunWithIsNotBelieved() {
+    void impossibleNodeListIsRejected() {
         StringBuilder many = new StringBuilder("nodelist.local_node_pos (u32) = 0\n");
         for (int i = 0; i < 385; i++) {
             many.append("nodelist.node.%d.nodeid (u32) = %d\n".formatted(i, i + 1));
@@ -187,13 +187,13 @@ final class CorosyncConfTest {
                         nodelist.node.1.nodeid (u32) = 1
                         """))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("two nodes of one id");
+                .hasMessageContaining("two nodes with the same ID");
     }
 
     @Test
-    void sectionsThatCorosyncWouldNotTakeAreRefusedBeforeTheyFillTheMemory() {
+    void overlongSectionPathIsRejected() {
         for (String text : List.of("a".repeat(300) + " {\nkey: 1\n}\n", "a {\n".repeat(200) + "}\n".repeat(200))) {
-            assertThatThrownBy(() -> CorosyncConf.parse(text)).hasMessageContaining("longer than corosync takes");
+            assertThatThrownBy(() -> CorosyncConf.parse(text)).hasMessageContaining("exceeds corosync's length limit");
         }
     }
 }

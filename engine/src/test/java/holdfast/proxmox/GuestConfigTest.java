@@ -10,7 +10,7 @@ final class GuestConfigTest {
     private static final long MIB = 1 << 20;
 
     @Test
-    void aMachineNeedsItsMemoryDisksAndBridges() {
+    void vmRequiresMemoryStoragesAndBridges() {
         GuestConfig guest = GuestConfig.parse("vm:100", """
                 memory: 4096
                 balloon: 1024
@@ -30,7 +30,7 @@ final class GuestConfigTest {
     }
 
     @Test
-    void memoryIsHalfAGibibyteWhereNobodySaidMore() {
+    void memoryDefaultsTo512MiB() {
         assertThat(GuestConfig.parse("vm:1", "", Set.of()).memory()).isEqualTo(512 * MIB);
         GuestConfig current = GuestConfig.parse("vm:1", "memory: current=8192\nballoon: 0\n", Set.of());
         assertThat(current.memory()).isEqualTo(8192 * MIB);
@@ -38,7 +38,7 @@ final class GuestConfigTest {
     }
 
     @Test
-    void whatIsPassedThroughBindsAGuestToItsNode() {
+    void passthroughDevicesBindGuestToNode() {
         GuestConfig guest = GuestConfig.parse("vm:100", """
                 hostpci0: 0000:01:00.0,pcie=1
                 hostpci1: mapping=gpu
@@ -55,7 +55,7 @@ final class GuestConfigTest {
     }
 
     @Test
-    void aContainerHasItsOwnWords() {
+    void containerKeysAreParsed() {
         GuestConfig guest = GuestConfig.parse("ct:101", """
                 memory: 1024
                 net0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:00:03,ip=dhcp,type=veth

@@ -37,7 +37,7 @@ final class GuestTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{ \"version\": 1 }", "{\n\"version\": 1,\n\"ids\": {}\n}\n"})
-    void aClusterWithoutGuestsHasNone(String vmlist) {
+    void clusterWithoutGuestsHasEmptyList(String vmlist) {
         assertThat(Guest.list(vmlist)).isEmpty();
     }
 
@@ -57,14 +57,14 @@ final class GuestTest {
                 "{\"ids\": {\"9999999999\": {\"node\": \"pve1\", \"type\": \"qemu\"}}}",
                 "{\"ids\": {}} {}"
             })
-    void whatPmxcfsDoesNotPrintIsRefused(String vmlist) {
+    void malformedListIsRejected(String vmlist) {
         assertThatThrownBy(() -> Guest.list(vmlist))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("/etc/pve/.vmlist");
     }
 
     @Test
-    void aCutOffListIsNone() {
+    void truncatedListIsRejected() {
         int end = VMLIST.stripTrailing().length();
         for (int cut = 0; cut < end; cut++) {
             String text = VMLIST.substring(0, cut);
@@ -74,10 +74,10 @@ final class GuestTest {
         }
     }
 
-    // ------------------------------------------------------------------ hostile lists
+    // ------------------------------------------------------------------ malicious lists
 
     @Test
-    void aMegabyteOfGuestsIsRead() {
+    void megabyteOfGuestsIsParsed() {
         String guests = IntStream.range(0, 18_000)
                 .mapToObj(id -> "\"%d\": { \"node\": \"pve%d\", \"type\": \"qemu\", \"version\": 1 }"
                         .formatted(id + 100, id % 32))
@@ -88,7 +88,7 @@ final class GuestTest {
     }
 
     @Test
-    void deepNestingIsRefused() {
+    void deepNestingIsRejected() {
         for (String opening : new String[] {"[", "{\"a\":"}) {
             String deep = "{\"ids\": " + opening.repeat(200_000);
             assertThatThrownBy(() -> Guest.list(deep)).isInstanceOf(IllegalArgumentException.class);
@@ -96,7 +96,7 @@ final class GuestTest {
     }
 
     @Test
-    void aNameOfAMegabyteIsNoDisaster() {
+    void megabyteNameIsHandled() {
         String vmlist = "{\"ids\": {\"100\": {\"node\": \"%s\", \"type\": \"qemu\"}}}".formatted("x".repeat(1_000_000));
         assertThat(Guest.list(vmlist)).hasSize(1);
         assertThatThrownBy(() -> Guest.list("{\"ids\": {\"%s\": {}}}".formatted("9".repeat(1_000_000))))
@@ -104,14 +104,14 @@ final class GuestTest {
     }
 
     @Test
-    void noTextThrowsAnythingElse() {
+    void arbitraryTextThrowsOnlyIllegalArgument() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             assertThatThrownBy(() -> Guest.list(text)).isInstanceOf(IllegalArgumentException.class);
         });
     }
 
     @Test
-    void aChangedByteNeverThrowsAnythingElse() {
+    void modifiedByteThrowsOnlyIllegalArgument() {
         Property.tries(1000).forAll(Gen.ints(), Gen.chars(), (position, replacement) -> {
             int at = Math.floorMod(position, VMLIST.length());
             try {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class HighAvailabilityTest {
 
-    /** As the CRM writes it (pve-ha-manager, src/PVE/HA/Manager.pm), in one line without order. */
+    /** As the CRM writes it (pve-ha-manager, src/PVE/HA/Manager.pm): one line, keys unordered. */
     private static final String MANAGER =
             "{\"timestamp\":1795336795,\"master_node\":\"pve1\",\"node_status\":{\"pve3\":\"fence\",\"pve1\":\"online\",\"pve2\":\"maintenance\"},"
                     + "\"service_status\":{\"vm:100\":{\"uid\":\"a1\",\"node\":\"pve2\",\"state\":\"migrate\",\"target\":\"pve1\"},"
@@ -31,12 +31,12 @@ final class HighAvailabilityTest {
         return HighAvailability.of(Optional.of(MANAGER), AGENTS);
     }
 
-    /** HA has never run, or nothing of it is configured. */
+    /** HA has never run or is not configured. */
     static final HighAvailability NOTHING = new HighAvailability(
             Optional.empty(), java.util.Map.of(), java.util.List.of(), java.util.Map.of(), false, 0);
 
     @Test
-    void theCrmsViewIsRead() {
+    void managerStatusIsParsed() {
         assertThat(read().master()).contains("pve1");
         assertThat(read().nodes()).containsEntry("pve3", "fence").hasSize(3);
         assertThat(read().services())
@@ -48,14 +48,14 @@ final class HighAvailabilityTest {
     }
 
     @Test
-    void aMemberIsFencedWhileItsAgentHoldsTheLock() {
+    void memberIsFencedWhileItsAgentHoldsLock() {
         assertThat(read().fences("pve1")).isTrue();
         assertThat(read().fences("pve2")).as("maintenance keeps the watchdog").isTrue();
         assertThat(read().fences("pve3"))
-                .as("clocks differ, so its age says nothing")
+                .as("clocks can differ, so the timestamp is ignored")
                 .isTrue();
         assertThat(read().fences("pve4")).as("it has no lock").isFalse();
-        assertThat(read().fences("pve5")).as("nobody knows it").isFalse();
+        assertThat(read().fences("pve5")).as("the node is unknown").isFalse();
     }
 
     @ParameterizedTest
@@ -69,18 +69,18 @@ final class HighAvailabilityTest {
         "fence, true",
         "recovery, true"
     })
-    void whatIsOnItsWayIsMoving(String state, boolean moving) {
+    void transitionalStatesAreMoving(String state, boolean moving) {
         assertThat(new HighAvailability.Service("vm:1", "pve1", state).moving()).isEqualTo(moving);
     }
 
     @Test
-    void aClusterWithoutHaHasNone() {
+    void clusterWithoutHaHasEmptyStatus() {
         assertThat(HighAvailability.of(Optional.empty(), "")).isEqualTo(NOTHING);
         assertThat(HighAvailability.of(Optional.of("{}"), "\n")).isEqualTo(NOTHING);
     }
 
     @Test
-    void aCutOffFileIsNeverUnderstood() {
+    void truncatedFileIsRejected() {
         for (int end = 1; end < MANAGER.length(); end++) {
             String cut = MANAGER.substring(0, end);
             assertThatThrownBy(() -> HighAvailability.of(Optional.of(cut), ""))
@@ -97,7 +97,7 @@ final class HighAvailabilityTest {
     }
 
     @Test
-    void strangeShapesAreNoServices() {
+    void unexpectedStructureIsRejected() {
         assertThatThrownBy(() -> HighAvailability.of(Optional.of("[]"), ""))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> HighAvailability.of(Optional.empty(), "pve1\tPermission denied\n"))
@@ -105,7 +105,7 @@ final class HighAvailabilityTest {
     }
 
     @Test
-    void noTextThrowsAnythingElse() {
+    void arbitraryTextThrowsOnlyIllegalArgument() {
         Property.tries(1000).forAll(Gen.text(), Gen.text(), (manager, agents) -> {
             try {
                 assertThat(HighAvailability.of(Optional.of(manager), agents).services())

@@ -16,7 +16,7 @@ final class LinksTest {
     private static final String TWO = Transcripts.corosync("two-links-one-down/corosync-cfgtool-s.txt");
 
     @Test
-    void aGenuineListOfProxmox8() {
+    void realProxmox8OutputIsParsed() {
         assertThat(Links.parse(Transcripts.read("quorate/corosync-cfgtool-s.stdout"))
                         .links())
                 .singleElement()
@@ -27,7 +27,7 @@ final class LinksTest {
     }
 
     @Test
-    void aLinkThatIsDownTowardsOneMember() {
+    void linkDownToOneMemberIsParsed() {
         Links links = Links.parse(TWO);
         assertThat(links.nodeId()).isEqualTo(1);
         assertThat(links.links())
@@ -42,7 +42,7 @@ final class LinksTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "debian13/"})
-    void theMemberThatLostTheLinkSeesNobodyOnIt(String release) {
+    void memberThatLostLinkReachesNoPeerOnIt(String release) {
         Links links = Links.parse(Transcripts.corosync(release + "two-links-one-down-on-3/corosync-cfgtool-s.txt"));
         assertThat(links.nodeId()).isEqualTo(3);
         assertThat(links.links().get(1).reaches(1)).isFalse();
@@ -51,19 +51,19 @@ final class LinksTest {
     }
 
     @Test
-    void anotherTransportIsNotUnderstood() {
+    void otherTransportIsRejected() {
         assertThatThrownBy(() -> Links.parse(
                         "Local node ID 1, transport udpu\nLINK ID 0 udp\n\taddr\t= 192.0.2.11\n\tstatus\t= OK\n"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("names no link");
+                .hasMessageContaining("lists no links");
         assertThatThrownBy(() -> Links.parse(Transcripts.corosync("corosync-stopped/corosync-cfgtool-s.err")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("does not begin with the local node's id");
+                .hasMessageContaining("does not start with the local node ID");
     }
 
-    /** What is cut off reaches nobody more, and its framing tells that it was cut. */
+    /** Truncated output never reaches more peers, and the framing detects the truncation. */
     @Test
-    void aCutOffListIsNeverBetterThanTheWholeOne() {
+    void truncatedOutputNeverShowsMoreLinks() {
         Links whole = Links.parse(TWO);
         for (int end = 0; end < TWO.length(); end++) {
             try {
@@ -79,7 +79,7 @@ final class LinksTest {
     }
 
     @Test
-    void noTextThrowsAnythingElse() {
+    void arbitraryTextThrowsOnlyIllegalArgument() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             try {
                 assertThat(Links.parse(text).links()).isNotEmpty();
@@ -90,7 +90,7 @@ final class LinksTest {
     }
 
     @Test
-    void aChangedByteNeverThrowsAnythingElse() {
+    void modifiedByteThrowsOnlyIllegalArgument() {
         Property.tries(1000).forAll(Gen.ints(), Gen.chars(), (position, replacement) -> {
             int at = Math.floorMod(position, TWO.length());
             try {

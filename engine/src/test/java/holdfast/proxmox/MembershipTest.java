@@ -44,7 +44,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aClusterOfProxmox8() {
+    void proxmox8ClusterIsParsed() {
         assertThat(Membership.Members.parse(PVE8))
                 .isEqualTo(new Membership.Members(
                         "cnode1",
@@ -57,7 +57,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aClusterOfProxmox9() {
+    void proxmox9ClusterIsParsed() {
         Membership.Members members = Membership.Members.parse(PVE9);
         assertThat(members.nodeName()).isEqualTo("dnode1");
         assertThat(members.quorate()).isTrue();
@@ -65,7 +65,7 @@ final class MembershipTest {
     }
 
     @Test
-    void withoutQuorumTheOthersAreOffline() {
+    void otherMembersAreOfflineWithoutQuorum() {
         for (String state : List.of("noquorum/dot-members.stdout", "noquorum-pve9/members.stdout")) {
             Membership.Members members = Membership.Members.parse(Transcripts.read(state));
             assertThat(members.quorate()).as(state).isFalse();
@@ -76,14 +76,14 @@ final class MembershipTest {
     }
 
     @Test
-    void withCorosyncDownTheOthersStayOnlineButItIsNotQuorate() {
+    void stoppedCorosyncLeavesMembersOnlineButNotQuorate() {
         Membership.Members members = Membership.Members.parse(Transcripts.read("corosync-stopped/members.stdout"));
         assertThat(members.quorate()).isFalse();
         assertThat(members.nodes().values()).allMatch(Membership.MemberNode::online);
     }
 
     @Test
-    void aStandaloneNodeOfEitherVersionHasNoCluster() {
+    void standaloneNodeOfEitherVersionHasNoCluster() {
         assertThat(Membership.Members.parse(Transcripts.read("standalone-pve8/members.stdout")))
                 .isEqualTo(new Membership.Members("csolo1", Optional.empty(), false, Map.of()));
         assertThat(Membership.Members.parse(Transcripts.read("standalone-pve9/dot-members.stdout"))
@@ -92,7 +92,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aNodeThatWasNeverSeenHasNoAddress() {
+    void neverSeenNodeHasNoAddress() {
         assertThat(Membership.Members.parse(PVE8.replace(", \"ip\": \"172.29.77.13\"", ""))
                         .nodes()
                         .get("cnode3"))
@@ -100,7 +100,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aCutOffFileIsNoFile() {
+    void truncatedFileIsRejected() {
         for (String text : List.of(PVE8, PVE9, Transcripts.read("standalone-pve8/members.stdout"))) {
             for (int end = 0; end < text.stripTrailing().length(); end++) {
                 String cut = text.substring(0, end);
@@ -112,7 +112,7 @@ final class MembershipTest {
     }
 
     @Test
-    void noTextIsQuorateByChanceOrThrowsAnythingElse() {
+    void arbitraryTextIsRejectedOrNotQuorate() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             try {
                 assertThat(Membership.Members.parse(text).quorate()).isFalse();
@@ -143,7 +143,7 @@ final class MembershipTest {
     }
 
     @Test
-    void bothFilesMakeOneMembership() {
+    void bothFilesAreCombined() {
         Membership membership = known(source());
         assertThat(membership.nodeName()).isEqualTo("cnode1");
         assertThat(membership.clustered()).isTrue();
@@ -154,7 +154,7 @@ final class MembershipTest {
     }
 
     @Test
-    void withoutPmxcfsCorosyncStillKnowsTheCluster() {
+    void corosyncIdentifiesClusterWithoutPmxcfs() {
         Membership membership = known(source().silent("cluster.members", "it hangs"));
         assertThat(membership.nodeName()).isEqualTo("cnode1");
         assertThat(membership.clusterName()).contains("realcl");
@@ -162,7 +162,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aStandaloneNodeHasNeither() {
+    void standaloneNodeHasNoClusterOrMembers() {
         Membership membership = known(new FakeSource()
                 .answers("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "csolo1"))
                 .answers("cluster.members", Transcripts.read("standalone-pve8/members.stdout")));
@@ -172,7 +172,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aBrokenConfigurationIsUnknownAndNoException() {
+    void malformedConfigurationIsUnknown() {
         assertThat(read(source().answers(
                                 "cluster.corosync-conf", section("corosync.conf", "}\n") + section("nodename", "x"))))
                 .isInstanceOfSatisfying(
@@ -181,7 +181,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aConfigurationThatCannotBeReadIsUnknown() {
+    void unreadableConfigurationIsUnknown() {
         assertThat(read(source().answers(
                                 "cluster.corosync-conf",
                                 section("corosync.conf", "cat: /etc/corosync/corosync.conf: Input/output error", 1)

@@ -22,7 +22,7 @@ final class NodeFactsTest {
     }
 
     @Test
-    void aNodeOfProxmox() {
+    void proxmoxNodeIsParsed() {
         assertThat(
                         read(
                                 HEAD
@@ -37,7 +37,7 @@ final class NodeFactsTest {
     }
 
     @Test
-    void aPlainDebianIsNoProxmox() {
+    void plainDebianIsNotProxmox() {
         assertThat(read(HEAD + section("packages", "dpkg-query: no packages found matching pve-manager", 1)))
                 .isInstanceOfSatisfying(
                         Reading.Known.class,
@@ -46,7 +46,7 @@ final class NodeFactsTest {
     }
 
     @Test
-    void aRemovedPackageIsNotInstalled() {
+    void removedPackageIsNotInstalled() {
         assertThat(read(HEAD + section("packages", "pve-manager 8.4.21 config-files", 1)))
                 .isInstanceOfSatisfying(
                         Reading.Known.class,
@@ -55,7 +55,7 @@ final class NodeFactsTest {
     }
 
     @Test
-    void packagesThatCouldNotBeListedDoNotMakeItAnotherMachine() {
+    void failedPackageQueryIsUnknown() {
         assertThat(read(HEAD
                         + section("packages", "dpkg-query: error: parsing file '/var/lib/dpkg/status' near line 3", 2)))
                 .isInstanceOf(Reading.Unknown.class);
@@ -65,7 +65,7 @@ final class NodeFactsTest {
     }
 
     @Test
-    void aNodeWithoutOsReleaseHasNoName() {
+    void missingOsReleaseLeavesOsNameEmpty() {
         assertThat(read(section("hostname", "x")
                         + section("kernel", "6.1")
                         + absent("os-release")
@@ -74,7 +74,7 @@ final class NodeFactsTest {
     }
 
     @Test
-    void aCutOffAnswerNeverSaysThatItIsNoProxmox() {
+    void truncatedOutputIsNeverReportedAsNotProxmox() {
         String text = HEAD + section("packages", "pve-cluster 8.1.3 installed\npve-manager 8.4.21 installed");
         for (int end = 0; end < text.length(); end++) {
             if (read(text.substring(0, end)) instanceof Reading.Known<NodeFacts>(var facts)) {
@@ -84,7 +84,7 @@ final class NodeFactsTest {
     }
 
     @Test
-    void noTextThrows() {
+    void arbitraryTextNeverThrows() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             assertThat(read(text)).isNotNull();
         });

@@ -32,7 +32,7 @@ final class QuorumDeviceTest {
         "debian13/device-ffsplit, Connected, true",
         "debian13/device-lms-qnetd-stopped, Connect failed, false"
     })
-    void theClientsStateIsRead(String state, String word, boolean connected) {
+    void clientStateIsParsed(String state, String word, boolean connected) {
         assertThat(read(tool(state), 0)).isInstanceOfSatisfying(Reading.Known.class, known -> {
             QuorumDevice device = (QuorumDevice) known.value();
             assertThat(device.state()).isEqualTo(word);
@@ -42,7 +42,7 @@ final class QuorumDeviceTest {
     }
 
     @Test
-    void theAlgorithmIsInTheToolsWords() {
+    void algorithmKeepsToolWording() {
         assertThat(read(tool("device-ffsplit"), 0))
                 .isEqualTo(Reading.known(new QuorumDevice("Connected", "192.0.2.20:5403", "Fifty-Fifty split")));
         assertThat(read(tool("device-lms"), 0))
@@ -50,16 +50,16 @@ final class QuorumDeviceTest {
     }
 
     @Test
-    void aClientThatDoesNotRunIsUnknown() {
+    void stoppedClientIsUnknown() {
         assertThat(read(Transcripts.corosync("quorate/corosync-qdevice-tool-s.err"), 3))
                 .isEqualTo(
                         Reading.unknown(
                                 "device: corosync-qdevice-tool: Can't connect to QDevice socket (is QDevice running?): No such file or directory (exit status 3)"));
     }
 
-    /** The state is the last line: without it there is none. */
+    /** The state is on the last line, so truncated output has none. */
     @Test
-    void aCutOffAnswerIsNeverConnected() {
+    void truncatedOutputIsNeverConnected() {
         String whole = tool("device-ffsplit");
         int end = whole.lastIndexOf("Connected") + "Connected".length();
         for (int cut = 0; cut < end; cut++) {
@@ -73,7 +73,7 @@ final class QuorumDeviceTest {
     }
 
     @Test
-    void noTextIsConnectedByChanceOrThrows() {
+    void arbitraryTextIsNeverConnectedAndNeverThrows() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             assertThat(read(text, 0) instanceof Reading.Known<QuorumDevice>(var device) && device.connected())
                     .isFalse();

@@ -24,7 +24,7 @@ final class QuorumTest {
     }
 
     @Test
-    void aQuorateClusterOfProxmox8() {
+    void quorateProxmox8ClusterIsParsed() {
         assertThat(Quorum.parse(PVE8))
                 .isEqualTo(new Quorum(
                         true,
@@ -38,7 +38,7 @@ final class QuorumTest {
     }
 
     @Test
-    void aQuorateClusterOfProxmox9() {
+    void quorateProxmox9ClusterIsParsed() {
         Quorum quorum = Quorum.parse(PVE9);
         assertThat(quorum.quorate()).isTrue();
         assertThat(quorum.members()).extracting(Quorum.Voter::name).containsExactly("dnode1", "dnode2", "dnode3");
@@ -47,14 +47,14 @@ final class QuorumTest {
     }
 
     @Test
-    void aMinority() {
+    void minorityPartitionIsParsed() {
         assertThat(Quorum.parse(NO_QUORUM))
                 .isEqualTo(new Quorum(false, "1.11", 3, 3, 1, 2, List.of(), List.of(voter(1, "cnode1", true))));
         assertThat(Quorum.parse(NO_QUORUM).margin()).isEqualTo(-1);
     }
 
     @Test
-    void theWrapperOfProxmoxPrintsTheSameWithHexadecimalIds() {
+    void pvecmOutputWithHexadecimalIdsIsParsed() {
         Quorum forced = Quorum.parse(Transcripts.read("noquorum-expected1/pvecm-status.stdout"));
         assertThat(forced.quorate()).isTrue();
         assertThat(forced.expected()).isEqualTo(1);
@@ -68,7 +68,7 @@ final class QuorumTest {
     }
 
     @Test
-    void aQdeviceIsAVoterWithoutAName() {
+    void qdeviceIsParsedAsVoter() {
         Quorum quorum = Quorum.parse(PVE8.replace("Nodes:            3", "Nodes:            2")
                 .replace("Quorate \n", "Quorate Qdevice \n")
                 .replaceFirst("(?s)    Nodeid      Votes Name.*", """
@@ -86,7 +86,7 @@ final class QuorumTest {
     }
 
     @Test
-    void aStoppedCorosyncIsUnknownInEveryVersion() {
+    void stoppedCorosyncIsUnknownInEveryVersion() {
         for (String state : List.of(
                 "corosync-stopped/quorumtool", "standalone-pve8/quorumtool", "standalone-pve9/corosync-quorumtool-s")) {
             assertThat(Quorum.read(
@@ -97,7 +97,7 @@ final class QuorumTest {
     }
 
     @Test
-    void theExitStatusMustAgreeWithTheText() {
+    void exitStatusMustMatchOutput() {
         assertThat(Quorum.read(new Output(0, PVE8, ""))).isInstanceOf(Reading.Known.class);
         assertThat(Quorum.read(new Output(2, NO_QUORUM, ""))).isInstanceOf(Reading.Known.class);
         assertThat(Quorum.read(new Output(2, PVE8, ""))).isInstanceOf(Reading.Unknown.class);
@@ -106,7 +106,7 @@ final class QuorumTest {
     }
 
     @Test
-    void aCutOffAnswerIsNoAnswer() {
+    void truncatedOutputIsRejected() {
         for (String text : List.of(PVE8, PVE9, NO_QUORUM)) {
             for (int end = 0; end < text.length(); end++) {
                 String cut = text.substring(0, end);
@@ -118,7 +118,7 @@ final class QuorumTest {
     }
 
     @Test
-    void noTextIsQuorateByChanceOrThrowsAnythingElse() {
+    void arbitraryTextIsRejectedOrNotQuorate() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             try {
                 assertThat(Quorum.parse(text).quorate()).isFalse();
@@ -129,7 +129,7 @@ final class QuorumTest {
     }
 
     @Test
-    void aChangedByteNeverThrowsAnythingElse() {
+    void modifiedByteThrowsOnlyIllegalArgument() {
         Property.tries(1000).forAll(Gen.ints(), Gen.chars(), (position, replacement) -> {
             int at = Math.floorMod(position, PVE8.length());
             String spoilt = PVE8.substring(0, at) + replacement + PVE8.substring(at + 1);
@@ -162,15 +162,15 @@ final class QuorumTest {
                 """;
 
     @Test
-    void aMemberThatIsListedTwiceHasNoTwoVotes() {
+    void duplicateMemberIsRejected() {
         String once = "         1          1 pve1 (local)\n";
         assertThatThrownBy(() -> Quorum.parse(TWO + once + once))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("more than corosync can have");
+                .hasMessageContaining("too many or duplicate members");
     }
 
     @Test
-    // A pattern that backtracks would not end, and cannot be interrupted.
+    // A backtracking pattern would never finish and cannot be interrupted.
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void nameWithManySpacesIsParsed() {
         String name = "pve1" + " ".repeat(900_000) + "x";

@@ -29,7 +29,7 @@ final class RunningCorosyncTest {
     // ------------------------------------------------------------------ settings
 
     @Test
-    void whatVotequorumHasSeen() {
+    void votequorumRuntimeStateIsParsed() {
         RunningCorosync.Settings settings = RunningCorosync.Settings.parse(map("last-man-standing-after-a-loss"));
         assertThat(settings.waitingForAll()).isFalse();
         assertThat(settings.lowestId()).isEqualTo(OptionalInt.of(1));
@@ -39,14 +39,14 @@ final class RunningCorosyncTest {
     }
 
     @Test
-    void aMemberThatHasNeverBeenQuorateHasSeenNobody() {
+    void memberThatWasNeverQuorateHasNoNodeIds() {
         RunningCorosync.Settings settings = RunningCorosync.Settings.parse(map("two-node-waits-for-all"));
         assertThat(settings.waitingForAll()).isTrue();
         assertThat(settings.lowestId()).isEmpty();
         assertThat(settings.highestId()).isEmpty();
     }
 
-    /** What a genuine corosync runs with says the same as the file that it was started with. */
+    /** The runtime map of a real corosync matches the file that it was started with. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -68,24 +68,24 @@ final class RunningCorosyncTest {
                 "debian13/device-ffsplit",
                 "debian13/device-lms"
             })
-    void theMapIsTheFile(String state) {
+    void runtimeMapMatchesConfigurationFile(String state) {
         assertThat(CorosyncConf.parseMap(map(state)))
                 .isEqualTo(CorosyncConf.parse(Transcripts.corosync(state + "/corosync.conf")));
     }
 
     @Test
-    void theDevicesVotesAreThoseOfTheMap() {
+    void deviceVotesComeFromMap() {
         assertThat(CorosyncConf.parseMap(map("device-lms")).device())
                 .contains(new CorosyncConf.Device(2, "lms", "192.0.2.20"));
         assertThat(CorosyncConf.parseMap(map("device-lms")).votes()).isEqualTo(5);
         assertThat(CorosyncConf.parseMap(map("device-lms").replaceFirst("quorum.device.votes.*\n", ""))
                         .device())
-                .as("by default one less than there are members")
+                .as("the default is the number of members minus one")
                 .contains(new CorosyncConf.Device(2, "lms", "192.0.2.20"));
     }
 
     @Test
-    void aMapWithoutANodeListIsNone() {
+    void mapWithoutNodeListIsRejected() {
         assertThatThrownBy(() -> CorosyncConf.parseMap("totem.secauth (str) = on\n"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("corosync-cmapctl returned no node list");
@@ -93,9 +93,9 @@ final class RunningCorosyncTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** The framing tells that a map was cut; by itself it has no votes more than the whole one. */
+    /** The framing detects truncation. Even without it, a truncated map never has more votes. */
     @Test
-    void aCutOffMapIsNeverBetterThanTheWholeOne() {
+    void truncatedMapNeverHasMoreVotes() {
         String whole = map("device-ffsplit");
         for (int end = 0; end < whole.length(); end++) {
             try {
@@ -108,7 +108,7 @@ final class RunningCorosyncTest {
     }
 
     @Test
-    void noTextThrowsAnythingElse() {
+    void arbitraryTextThrowsOnlyIllegalArgument() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             for (String map : new String[] {text, map("device-ffsplit") + text, text + map("device-ffsplit")}) {
                 try {
@@ -122,7 +122,7 @@ final class RunningCorosyncTest {
     }
 
     @Test
-    void noValueThrowsAnythingElse() {
+    void arbitraryValueThrowsOnlyIllegalArgument() {
         Property.tries(1000).forAll(Gen.ints(), Gen.text(), (line, value) -> {
             String[] lines = map("last-man-standing").split("\n", -1);
             int at = Math.floorMod(line, lines.length - 1);
@@ -138,10 +138,10 @@ final class RunningCorosyncTest {
         });
     }
 
-    // ------------------------------------------------------------------ the parts of the probe
+    // ------------------------------------------------------------------ probe sections
 
     @Test
-    void eachPartStandsForItself() {
+    void failedSectionDoesNotAffectOthers() {
         RunningCorosync running = RunningCorosync.of(Sections.parse(section("map", map("quorate"))
                 + section("links", Transcripts.corosync("corosync-stopped/corosync-cfgtool-s.err"), 1)));
         assertThat(running.settings()).isInstanceOf(Reading.Known.class);
@@ -152,7 +152,7 @@ final class RunningCorosyncTest {
     }
 
     @Test
-    void whatIsCutOffInTheMiddleOfAPartIsUnknown() {
+    void truncatedSectionIsUnknown() {
         String whole = section("map", map("device-ffsplit"))
                 + section("links", Transcripts.corosync("device-ffsplit/corosync-cfgtool-s.txt"))
                 + section("device", Transcripts.corosync("device-ffsplit/corosync-qdevice-tool-s.txt"));
@@ -173,9 +173,9 @@ final class RunningCorosyncTest {
         assertThat(RunningCorosync.of(Sections.parse(whole)).device()).isInstanceOf(Reading.Known.class);
     }
 
-    /** The prefixes that are asked for do not reach the members' common secret. */
+    /** The queried prefixes do not include the shared cluster secret. */
     @Test
-    void theSecretOfTheMapIsNotAskedFor(@TempDir Path bin) throws IOException {
+    void clusterSecretIsNotQueried(@TempDir Path bin) throws IOException {
         Files.writeString(
                 bin.resolve("map"),
                 map("quorate") + "totem.key (str) = " + SECRET + "\ntotem.keyfile (str) = /etc/corosync/authkey\n");

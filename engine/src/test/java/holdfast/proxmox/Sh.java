@@ -11,8 +11,10 @@ final class Sh {
     private Sh() {}
 
     /**
-     * @param bin a directory before all others of the PATH: what stands there is found first
-     * @return what it printed
+     * Runs the command.
+     *
+     * @param bin a directory that is searched first in PATH
+     * @return the standard output
      */
     static byte[] run(Path bin, String command) {
         try {
@@ -37,7 +39,7 @@ final class Sh {
         return new String(run(bin, command), StandardCharsets.UTF_8);
     }
 
-    /** A program that is found by its name. */
+    /** Installs a fake program under the given name. */
     static void program(Path bin, String name, String script) {
         try {
             Path file = Files.writeString(bin.resolve(name), "#!/bin/sh\n" + script);

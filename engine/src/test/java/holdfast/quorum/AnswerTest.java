@@ -27,7 +27,7 @@ final class AnswerTest {
     }
 
     @Test
-    void aNoOutranksWhatCannotBeToldAndThatAYes() {
+    void noGoOverridesUnknownWhichOverridesGo() {
         for (Decision votes : Decision.values()) {
             for (Decision other : Decision.values()) {
                 Decision worst = votes == Decision.NO_GO || other == Decision.NO_GO
@@ -39,7 +39,7 @@ final class AnswerTest {
     }
 
     @Test
-    void theReasonsAreThoseOfTheDecision() {
+    void reasonsComeFromDecidingResult() {
         assertThat(both(Decision.GO, Decision.GO).reasons()).containsExactly("votes", "ceph");
         Answer no = both(Decision.GO, Decision.NO_GO);
         assertThat(no.reasons()).containsExactly("ceph");

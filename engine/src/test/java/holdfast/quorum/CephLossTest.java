@@ -33,7 +33,7 @@ final class CephLossTest {
     }
 
     @Test
-    void onlyAYesToAllIsAGo() {
+    void goRequiresEveryDaemonTypeToBeSafe() {
         CephLoss yes = loss(YES, YES, "osd.2", "mon.pve2");
         assertThat(yes.decision()).isEqualTo(Decision.GO);
         assertThat(yes.reasons()).containsExactly("Ceph can tolerate losing mon.pve2, osd.2, osd.3");
@@ -41,7 +41,7 @@ final class CephLossTest {
     }
 
     @Test
-    void aNoOutranksSilence() {
+    void refusalOverridesUnknown() {
         assertThat(loss(YES, NO).decision()).isEqualTo(Decision.NO_GO);
         assertThat(loss(SILENT, YES).decision()).isEqualTo(Decision.CANNOT_TELL);
         CephLoss mixed = loss(SILENT, NO);
@@ -53,7 +53,7 @@ final class CephLossTest {
     }
 
     @Test
-    void aDaemonThatRunsThereAndIsNotListedThereWasNotAskedAbout() {
+    void runningDaemonThatCephDoesNotListIsUnknown() {
         assertThat(loss(YES, YES, "osd.2", "osd.9").decision()).isEqualTo(Decision.CANNOT_TELL);
         CephLoss renamed = CephLoss.of("pve1", NONE, NONE, Set.of("osd.2"), Map.of(), HEALTHY);
         assertThat(renamed.decision()).isEqualTo(Decision.CANNOT_TELL);
@@ -61,7 +61,7 @@ final class CephLossTest {
     }
 
     @Test
-    void directoriesThatNoDaemonUsesAnyMoreCostNothing() {
+    void unusedDaemonDirectoriesAreIgnored() {
         CephLoss none = CephLoss.of("pve1", NONE, NONE, Set.of(), Map.of(), HEALTHY);
         assertThat(none.decision()).isEqualTo(Decision.GO);
         assertThat(none.reasons()).isEmpty();

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Whether guests could run elsewhere, by what members print of themselves. */
+/** Whether guests could run on other members, based on what the members report. */
 final class HeadroomTest {
 
     private static final String NFS = "scsi0: nas:1/disk.qcow2\n";
@@ -35,7 +35,11 @@ final class HeadroomTest {
                 "nfs: nas\n\nlvmthin: local-lvm\n\nzfspool: tank\n\nlvm: san\n\tshared 1\n\tnodes pve2,pve3\n");
     }
 
-    /** @param guests a name and a configuration each */
+    /**
+     * Returns a member's load.
+     *
+     * @param guests pairs of name and configuration
+     */
     private Reading<MemberLoad> load(long freeMib, String interfaces, String... guests) {
         StringBuilder said = new StringBuilder(section("ceph-running", "")
                 + section("ceph", "")
@@ -58,13 +62,13 @@ final class HeadroomTest {
     }
 
     @Test
-    void whereNothingRunsNothingIsNeeded() {
+    void memberWithoutGuestsIsGo() {
         assertThat(without().decision()).isEqualTo(Decision.GO);
         assertThat(without().reasons()).isEmpty();
     }
 
     @Test
-    void guestsThatFitAreAGoWithItsArithmetic() {
+    void guestsThatFitAreGoWithMemoryTotals() {
         other("pve1", 8192);
         other("pve3", 4096);
         Headroom fits =
@@ -75,7 +79,7 @@ final class HeadroomTest {
     }
 
     @Test
-    void memoryThatIsInPiecesIsNotEnoughForALargeGuest() {
+    void fragmentedMemoryCannotHostLargeGuest() {
         other("pve1", 8192);
         other("pve3", 8192);
         Headroom tight = without("vm:1", "memory: 12288\nballoon: 2048\n" + NFS, "vm:2", "memory: 2048\n" + NFS);
@@ -83,12 +87,12 @@ final class HeadroomTest {
         assertThat(tight.stranded()).containsOnlyKeys("vm:1");
         assertThat(tight.reasons())
                 .containsExactly(
-                        "2 guests of pve2 need 14 GiB, and the others have 16 GiB free: no room for vm:1",
+                        "2 guests on pve2 need 14 GiB, and the other members have 16 GiB free: not enough memory for vm:1",
                         "with ballooning, the guests need at least 4.0 GiB");
     }
 
     @Test
-    void localDisksBridgesAndDevicesStay() {
+    void localDisksBridgesAndDevicesPinGuests() {
         other("pve1", 65536);
         other("pve3", 65536);
         Headroom bound = without(
@@ -107,7 +111,7 @@ final class HeadroomTest {
     }
 
     @Test
-    void aReplicaIsACopyOnItsTarget() {
+    void replicaMakesDiskAvailableOnTarget() {
         files.put("replication", "local: 1-0\n\ttarget pve3\n\nlocal: 2-0\n\ttarget pve3\n\tdisable\n");
         other("pve1", 8192);
         other("pve3", 8192);
@@ -117,7 +121,7 @@ final class HeadroomTest {
     }
 
     @Test
-    void restrictedGroupsAndStrictRulesOfHaCount() {
+    void restrictedHaGroupsAndStrictRulesAreHonored() {
         files.put("resources", "vm: 1\n\tgroup two\n\nvm: 2\n\tgroup soft\n");
         files.put("groups", "group: two\n\tnodes pve2:2\n\trestricted 1\n\ngroup: soft\n\tnodes pve2\n");
         files.put("rules", """
@@ -155,7 +159,7 @@ final class HeadroomTest {
     }
 
     @Test
-    void whoDidNotTellMayHaveTheRoom() {
+    void unreachableMemberMayHaveCapacity() {
         other("pve1", 1024);
         others.put("pve3", Reading.unknown("no route"));
         assertThat(without("vm:1", "memory: 4096\n" + NFS).decision()).isEqualTo(Decision.CANNOT_TELL);
@@ -163,13 +167,13 @@ final class HeadroomTest {
     }
 
     @Test
-    void guestsThatAreNotKnownAreNotTakenForNone() {
+    void unknownGuestsAreNotTreatedAsNone() {
         other("pve1", 1024);
         assertThat(Headroom.of(Map.of("pve2", Reading.unknown("no route")), others, excluded)
                         .reasons())
                 .containsExactly(
-                        "could not determine whether the guests on pve2 can run elsewhere: pve2 did not tell which run there");
-        // /etc/pve hung after the rest was told.
+                        "could not determine whether the guests on pve2 can run elsewhere: pve2 did not report its running guests");
+        // /etc/pve hung after the other sections were printed.
         Reading<MemberLoad> half = MemberLoad.PROBE.read(new FakeSource()
                 .gives(
                         "cluster.member-load",
@@ -188,7 +192,7 @@ final class HeadroomTest {
     }
 
     @Test
-    void zfsGivesItsCacheBackDownToAFloor() {
+    void zfsCacheAboveMinimumCountsAsFree() {
         Reading<MemberLoad> load = MemberLoad.PROBE.read(new FakeSource()
                 .answers(
                         "cluster.member-load",
@@ -227,7 +231,7 @@ final class HeadroomTest {
     }
 
     @Test
-    void localIsoImageIsToBeEjected() {
+    void localIsoImageMustBeEjected() {
         other("pve3", 8192);
         Headroom iso = without("vm:1", "ide2: local:iso/debian.iso,media=cdrom\n" + NFS);
         assertThat(iso.reasons()).containsExactly("no other member has the ISO image in local for vm:1");
@@ -243,7 +247,7 @@ final class HeadroomTest {
         excluded.put("pve3", "in HA maintenance mode");
         assertThat(without("vm:1", NFS).decision()).isEqualTo(Decision.NO_GO);
         other("pve1", 256);
-        assertThat(without("vm:1", NFS).reasons()).contains("pve3 cannot accept guests: it is in HA maintenance mode");
+        assertThat(without("vm:1", NFS).reasons()).contains("pve3 cannot accept guests: in HA maintenance mode");
         other("pve1", 8192);
         assertThat(without("vm:1", NFS).decision()).isEqualTo(Decision.GO);
     }

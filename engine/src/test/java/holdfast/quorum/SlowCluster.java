@@ -13,15 +13,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A slow model of corosync 3.1's votequorum and of qnetd: every node a state machine that gets the messages of the
- * others, one by one, in the order that totem gives them. It knows nothing of {@link Votes} and its shortcuts.
+ * A slow reference model of corosync 3.1's votequorum and of qnetd. Each node is a state machine that receives the
+ * other nodes' messages one at a time, in totem order. It is independent of {@link Votes} and its shortcuts.
  *
- * <p>Left out is what Proxmox VE's users do not meet: {@code allow_downscale}, {@code expected_votes_tracking}, changes
- * of the configuration at run time.
+ * <p>Features that Proxmox VE users do not encounter are omitted: {@code allow_downscale},
+ * {@code expected_votes_tracking} and configuration changes at run time.
  */
 final class SlowCluster {
 
-    /** Which half goes on. */
+    /** Which half keeps quorum in a tie. */
     enum Breaker {
         NONE,
         LOWEST,
@@ -29,7 +29,7 @@ final class SlowCluster {
         LIST
     }
 
-    /** What is configured, the same for all nodes. */
+    /** The configuration, which is the same on all nodes. */
     record Setup(
             Map<Integer, Integer> votes,
             boolean twoNode,
@@ -52,7 +52,7 @@ final class SlowCluster {
             return sum;
         }
 
-        /** Whether corosync starts with it (votequorum_readconfig). */
+        /** Whether corosync starts with this configuration (votequorum_readconfig). */
         boolean accepted() {
             if (device.isPresent() && (twoNode || lastManStanding || breakerInEffect() != Breaker.NONE)) {
                 return false;
@@ -64,12 +64,12 @@ final class SlowCluster {
             return waitForAll.orElse(twoNode);
         }
 
-        /** An odd cluster has a tie-breaker only with wait_for_all. */
+        /** A cluster with an odd number of votes has a tie-breaker only with wait_for_all. */
         Breaker breakerInEffect() {
             return sum() % 2 == 1 && !waits() ? Breaker.NONE : breaker;
         }
 
-        /** The tie-breaker outranks it. */
+        /** The tie-breaker overrides two_node. */
         boolean twoNodeInEffect() {
             return twoNode && breaker == Breaker.NONE;
         }
@@ -78,10 +78,10 @@ final class SlowCluster {
     /**
      * The QDevice.
      *
-     * @param votes its own
-     * @param lms else ffsplit
-     * @param registered where its client runs
-     * @param connected where the client reaches qnetd; a part of the former
+     * @param votes its number of votes
+     * @param lms whether the algorithm is lms instead of ffsplit
+     * @param registered the nodes where its client runs
+     * @param connected the registered nodes whose client reaches qnetd
      * @param masterWins whether its vote alone is enough
      */
     record Device(int votes, boolean lms, Set<Integer> registered, Set<Integer> connected, boolean masterWins) {
@@ -91,7 +91,7 @@ final class SlowCluster {
         }
     }
 
-    /** What a node tells of itself. */
+    /** The state that a node announces. */
     private record NodeInfo(
             int from,
             int votes,
@@ -102,7 +102,7 @@ final class SlowCluster {
             boolean castsDevice,
             boolean master) {}
 
-    /** What a node knows of a node, itself among them. */
+    /** A node's view of another node or of itself. */
     private static final class Known {
         boolean member;
         int votes;
@@ -114,7 +114,7 @@ final class SlowCluster {
         boolean master;
     }
 
-    /** One corosync. */
+    /** One corosync instance. */
     final class Node {
         final int id;
         private final Map<Integer, Known> known = new TreeMap<>();
@@ -162,7 +162,7 @@ final class SlowCluster {
             return ids;
         }
 
-        /** The membership changes (votequorum_sync_init). */
+        /** Handles a membership change (votequorum_sync_init). */
         private void enter(Set<Integer> now) {
             if (now.size() > 1) {
                 first = false;
@@ -193,7 +193,7 @@ final class SlowCluster {
             return new NodeInfo(id, us.votes, us.expected, quorate, waiting, first, us.castsDevice, us.master);
         }
 
-        /** A node's word arrives (message_handler_req_exec_votequorum_nodeinfo). */
+        /** Handles a node's announcement (message_handler_req_exec_votequorum_nodeinfo). */
         private void hear(NodeInfo told) {
             boolean unknown = !known.containsKey(told.from());
             Known node = known.computeIfAbsent(told.from(), key -> new Known());
@@ -236,7 +236,7 @@ final class SlowCluster {
             }
         }
 
-        /** Counts anew (recalculate_quorum). */
+        /** Recalculates quorum (recalculate_quorum). */
         private void count(boolean mayShrink, boolean byMembers) {
             int deviceVotes = setup.device().map(Device::votes).orElse(0);
             List<Known> members = members();
@@ -271,7 +271,7 @@ final class SlowCluster {
             return us.expected;
         }
 
-        /** calculate_quorum: a majority of what is expected, and of what is there. */
+        /** calculate_quorum: a majority of both the expected votes and the present votes. */
         private int needed(List<Known> members, boolean mayShrink, int forced) {
             int highestExpected = 0;
             for (Known one : members) {
@@ -333,7 +333,7 @@ final class SlowCluster {
             };
         }
 
-        /** Quorum is told what to expect: {@code pvecm expected}; whether corosync takes it. */
+        /** Whether corosync accepts this value from {@code pvecm expected}. */
         private boolean acceptsExpected(int votes) {
             int result = needed(members(), true, votes);
             return votes >= total() && !(quorate && result > total());
@@ -344,7 +344,7 @@ final class SlowCluster {
             count(true, false);
         }
 
-        /** The window of last_man_standing is over. */
+        /** Handles the expiry of the last_man_standing window. */
         private void windowPasses() {
             if (windowOpen) {
                 windowOpen = false;
@@ -366,7 +366,7 @@ final class SlowCluster {
         return setup;
     }
 
-    /** The nodes that are up. They all are in one partition: whoever is lost is off. */
+    /** Returns the running nodes. They form one partition, because lost nodes are powered off. */
     Collection<Node> nodes() {
         return up.values();
     }
@@ -379,7 +379,7 @@ final class SlowCluster {
         return !up.isEmpty() && up.values().stream().allMatch(node -> node.quorate);
     }
 
-    /** These start, each alone first, and find the others. */
+    /** Starts these nodes. Each starts alone and then joins the others. */
     void start(Set<Integer> ids) {
         for (int id : new TreeSet<>(ids)) {
             if (!up.containsKey(id)) {
@@ -387,7 +387,7 @@ final class SlowCluster {
                 setup.device()
                         .filter(device -> device.registered().contains(id))
                         .ifPresent(device -> node.us.master = device.masterWins());
-                // The QDevice's client connects later than a node finds its neighbours.
+                // The QDevice client connects only after the node has joined its peers.
                 synchronise(List.of(node), Set.of(id), false);
                 up.put(id, node);
             }
@@ -395,19 +395,19 @@ final class SlowCluster {
         synchronise(List.copyOf(up.values()), ids(), true);
     }
 
-    /** These lose their power at the same moment. */
+    /** Powers off these nodes simultaneously. */
     void lose(Set<Integer> ids) {
         if (up.keySet().removeAll(ids)) {
             synchronise(List.copyOf(up.values()), ids(), true);
         }
     }
 
-    /** Some time goes by without a change. */
+    /** Lets time pass without a change. */
     void settle() {
         up.values().forEach(Node::windowPasses);
     }
 
-    /** {@code pvecm expected}; does nothing where corosync refuses it. */
+    /** Runs {@code pvecm expected}; has no effect if corosync rejects the value. */
     void expect(int votes) {
         if (!up.isEmpty() && up.values().iterator().next().acceptsExpected(votes)) {
             up.values().forEach(node -> node.expect(votes));
@@ -429,22 +429,22 @@ final class SlowCluster {
         members.forEach(node -> node.count(false, false));
     }
 
-    /** Whether qnetd gives its votes to a node of the only partition that it still hears of. */
+    /** Whether qnetd gives its votes to a node in the only partition that it can still reach. */
     private boolean qnetdVotesFor(int id, Set<Integer> membership) {
         Optional<Device> device = setup.device();
         if (device.isEmpty() || !device.get().connected().contains(id)) {
             return false;
         }
-        // One partition is votequorum's own business, says qnetd's lms, and gives its votes.
+        // With a single partition, qnetd's lms algorithm gives its votes and leaves the decision to votequorum.
         if (device.get().lms()) {
             return true;
         }
-        // The other half has no client that is alive, so it has the lower score.
+        // The other half has no live client, so it has the lower score.
         int all = setup.votes().size();
         return membership.size() > all / 2 || (all % 2 == 0 && membership.size() == all / 2);
     }
 
-    /** A copy in the same state, to try something on. */
+    /** Returns an independent copy in the same state. */
     SlowCluster copy() {
         SlowCluster copy = new SlowCluster(setup);
         up.forEach((id, node) -> {
@@ -475,7 +475,7 @@ final class SlowCluster {
         return copy;
     }
 
-    /** Whether all of them count alike; members that came back after a change by hand need not. */
+    /** Whether all nodes agree on the counts. Members that rejoined after a manual change may not. */
     boolean agreed() {
         return up.values().stream()
                         .map(node -> List.of(
@@ -492,14 +492,14 @@ final class SlowCluster {
                 == 1;
     }
 
-    /** Whether last_man_standing is about to count anew; corosync's tools do not tell. */
+    /** Whether last_man_standing is about to recalculate. corosync's tools do not show this. */
     boolean windowIsOpen() {
         return up.values().stream().anyMatch(node -> node.windowOpen);
     }
 
     // ------------------------------------------------------------------ as holdfast reads it
 
-    /** What the member with the biggest count says of itself, in the terms of corosync's tools. */
+    /** Returns the state of the member with the most votes, as corosync's tools would report it. */
     Votes votes() {
         Votes votes = spokesmansVotes();
         int needed = up.values().stream()
@@ -560,7 +560,7 @@ final class SlowCluster {
                         }));
     }
 
-    /** Whether quorum survives these going one after the other, each with time to settle, in whatever order. */
+    /** Whether quorum survives losing these nodes one at a time, in any order, with time to settle after each. */
     boolean survivesOneByOne(Set<Integer> lost) {
         Set<Integer> going = new HashSet<>(lost);
         going.retainAll(up.keySet());

@@ -19,12 +19,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** {@link Votes} against a slow model of corosync, on random clusters and histories. */
+/** Compares {@link Votes} with a reference model of corosync, on random clusters and histories. */
 final class SlowClusterTest {
 
     // ------------------------------------------------------------------ random clusters
 
-    /** What happens to a cluster before somebody asks. */
+    /** Events that occur before the forecast. */
     private enum Kind {
         LOSE,
         RETURN,
@@ -35,13 +35,15 @@ final class SlowClusterTest {
     private record Event(Kind kind, Set<Integer> nodes, int votes) {}
 
     /**
+     * A random test case.
+     *
      * @param started the nodes that start at the same time
-     * @param history what happens then
-     * @param lost the nodes whose loss is asked about
+     * @param history the events that follow
+     * @param lost the nodes whose loss is forecast
      */
     record Scenario(Setup setup, Set<Integer> started, List<Event> history, Set<Integer> lost) {
 
-        /** The cluster at the moment of the question. */
+        /** Returns the cluster at the time of the forecast. */
         SlowCluster cluster() {
             SlowCluster cluster = new SlowCluster(setup);
             cluster.start(started);
@@ -82,7 +84,7 @@ final class SlowClusterTest {
             Set<Integer> registered = mostlyAll.next(random);
             Set<Integer> connected = new HashSet<>(mostlyAll.next(random));
             connected.retainAll(registered);
-            // corosync-qdevice refuses ffsplit with another number of votes than one.
+            // corosync-qdevice requires exactly one vote with ffsplit.
             return new Device(lms ? random.nextInt(5) : 1, lms, registered, connected, random.nextInt(5) == 0);
         };
     }
@@ -90,7 +92,7 @@ final class SlowClusterTest {
     private static Gen<Setup> setups(Set<Integer> all) {
         Gen<Optional<Boolean>> waitForAll = Gen.of(Optional.empty(), Optional.of(true), Optional.of(false));
         return random -> {
-            // Mostly one vote each, as nearly everywhere.
+            // Usually one vote each, as in most real clusters.
             boolean oneEach = random.nextInt(5) < 3;
             Map<Integer, Integer> votes = new TreeMap<>();
             all.forEach(id -> votes.put(id, oneEach ? 1 : random.nextInt(5)));
@@ -122,7 +124,7 @@ final class SlowClusterTest {
                 subsets(all, 0, size).next(random));
     }
 
-    /** Those that last_man_standing was made for: one vote each, and time to settle. */
+    /** Returns the scenarios that last_man_standing is designed for: one vote each, and time to settle. */
     private static Gen<Scenario> lastManStanding() {
         return Gen.ints(3, 7).flatMap(size -> {
             Set<Integer> all = IntStream.rangeClosed(1, size).boxed().collect(Collectors.toSet());
@@ -143,15 +145,15 @@ final class SlowClusterTest {
         });
     }
 
-    // ------------------------------------------------------------------ at once
+    // ------------------------------------------------------------------ simultaneous loss
 
     @Test
-    void whatALossLeavesIsWhatCorosyncMakesOfIt() {
+    void forecastOfSimultaneousLossMatchesModel() {
         Property.tries(20_000).forAll(scenarios(), scenario -> {
             SlowCluster cluster = scenario.cluster();
             assumeTrue(!cluster.ids().isEmpty());
             Votes votes = cluster.votes();
-            // Where not all members have quorum, nobody asks what a loss would leave.
+            // No forecast is needed if only some members have quorum.
             assumeTrue(!votes.quorate() || cluster.allQuorate());
             Forecast forecast = votes.without(scenario.lost());
             boolean agreed = cluster.agreed();
@@ -162,11 +164,11 @@ final class SlowClusterTest {
             boolean atOnce = cluster.allQuorate();
             SlowCluster now = cluster.copy();
             cluster.settle();
-            // Without a loss, what last_man_standing counts anew is still an earlier one's.
+            // Without a new loss, a last_man_standing recalculation belongs to an earlier one.
             boolean after = atOnce && (!anythingLost || cluster.allQuorate());
 
             if (!before) {
-                // corosync may find quorum in a loss where two_node is set for more than two members.
+                // corosync can gain quorum through a loss if two_node is set with more than two members.
                 assertThat(forecast.quorate()).isFalse();
             } else if (agreed) {
                 assertThat(forecast.quorate())
@@ -186,15 +188,15 @@ final class SlowClusterTest {
         });
     }
 
-    /** A setting that corosync takes and nobody wants: what is said to be needed may then be one vote off. */
+    /** corosync accepts this misconfiguration, and the forecast of needed votes can then be off by one. */
     private static boolean twoNodeOfMany(Setup setup) {
         return setup.twoNode() && setup.votes().size() > 2;
     }
 
-    // ------------------------------------------------------------------ one by one
+    // ------------------------------------------------------------------ sequential loss
 
     @Test
-    void oneByOneIsWhatCorosyncMakesOfEveryOrder() {
+    void forecastOfSequentialLossMatchesModelInEveryOrder() {
         Property.tries(5_000).forAll(lastManStanding(), scenario -> {
             SlowCluster cluster = scenario.cluster();
             assumeTrue(cluster.allQuorate() && !scenario.lost().containsAll(cluster.ids()));
@@ -210,7 +212,7 @@ final class SlowClusterTest {
         });
     }
 
-    // ------------------------------------------------------------------ in general
+    // ------------------------------------------------------------------ general properties
 
     @Test
     void losingMoreNeverHelps() {
@@ -218,9 +220,8 @@ final class SlowClusterTest {
             SlowCluster cluster = scenario.cluster();
             assumeTrue(!cluster.ids().isEmpty() && !scenario.lost().isEmpty() && cluster.agreed());
             Setup setup = scenario.setup();
-            // corosync itself is not monotone where two_node is set for more than two members, or last_man_standing
-            // counts
-            // members that have no vote.
+            // corosync itself is not monotonic if two_node is set with more than two members, or if last_man_standing
+            // counts members without a vote.
             assumeTrue(!twoNodeOfMany(setup));
             assumeTrue(!(setup.lastManStanding() && setup.votes().containsValue(0)));
             Votes votes = cluster.votes();
@@ -238,7 +239,7 @@ final class SlowClusterTest {
     }
 
     @Test
-    void aPillarIsWhateverTheClusterDoesNotSurviveTheLossOf() {
+    void memberIsCriticalExactlyIfItsLossCostsQuorum() {
         Property.tries(5_000).forAll(scenarios(), scenario -> {
             SlowCluster cluster = scenario.cluster();
             assumeTrue(!cluster.ids().isEmpty() && cluster.allQuorate() && cluster.agreed());
@@ -251,7 +252,7 @@ final class SlowClusterTest {
                 boolean survives = other.allQuorate();
                 other.settle();
                 assertThat(pillars.contains("n" + id))
-                        .as("n%d among the pillars of %s", id, cluster.votes())
+                        .as("n%d is a critical member of %s", id, cluster.votes())
                         .isEqualTo(!(survives && other.allQuorate()));
             }
         });

@@ -10,19 +10,19 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The examples of votequorum(5) and corosync-qdevice(8), and sentences that people read. */
+/** The examples from votequorum(5) and corosync-qdevice(8), and the messages shown to users. */
 final class VotesTest {
 
     private static Votes.Rules rules(boolean lastManStanding, TieBreaker breaker) {
         return new Votes.Rules(false, lastManStanding, lastManStanding, 10_000, breaker);
     }
 
-    /** All members present, one vote each. */
+    /** Returns a cluster with all members present and one vote each. */
     private static Votes of(int members, Votes.Rules rules) {
         return of(members, members, rules);
     }
 
-    /** The first of so many members present. */
+    /** Returns a cluster in which only the first {@code present} members are present. */
     private static Votes of(int members, int present, Votes.Rules rules) {
         return new Votes(
                 IntStream.rangeClosed(1, members)
@@ -39,11 +39,11 @@ final class VotesTest {
         return new HashSet<>(IntStream.rangeClosed(first, last).boxed().toList());
     }
 
-    // ------------------------------------------------------------------ the general behaviour
+    // ------------------------------------------------------------------ general behavior
 
     /** "This condition allows a total failure of 3 nodes. If a 4th node fails, the cluster becomes inquorate." */
     @Test
-    void eightNodesSurviveTheLossOfThree() {
+    void eightNodesSurviveLossOfThree() {
         Votes eight = of(8, Votes.Rules.NONE);
         assertThat(eight.without(from(6, 8)))
                 .isEqualTo(new Forecast(true, 5, 5, "5 of 8 votes would remain, 5 are needed", false));
@@ -52,7 +52,7 @@ final class VotesTest {
     }
 
     @Test
-    void whoeverIsNotThereCannotBeLost() {
+    void absentMemberCannotBeLost() {
         Votes degraded = of(3, 2, Votes.Rules.NONE);
         assertThat(degraded.without(Set.of(3)).quorate()).isTrue();
         assertThat(degraded.without(Set.of(3)).because())
@@ -61,9 +61,9 @@ final class VotesTest {
         assertThat(degraded.without(Set.of(1, 2)).because()).isEqualTo("no member would remain");
     }
 
-    /** corosync has no quorum without members, and nobody is there to miss it. */
+    /** corosync has no quorum without members, but no other member is affected. */
     @Test
-    void theOnlyMemberLeavesNobodyBehind() {
+    void losingOnlyMemberAffectsNoOthers() {
         Votes one = of(1, Votes.Rules.NONE);
         assertThat(one.without(Set.of(1)).quorate()).isFalse();
         assertThat(one.forOthers(Set.of(1)).quorate()).isTrue();
@@ -71,7 +71,7 @@ final class VotesTest {
     }
 
     @Test
-    void withoutQuorumThereIsNoneAfterwards() {
+    void inquorateClusterStaysInquorate() {
         Votes lost = new Votes(of(3, 1, Votes.Rules.NONE).voters(), Optional.empty(), false, 3, 2, Votes.Rules.NONE);
         assertThat(lost.without(Set.of()).quorate()).isFalse();
         assertThat(lost.without(Set.of(1)).quorate()).isFalse();
@@ -81,7 +81,7 @@ final class VotesTest {
 
     /** "Enabling two_node: 1, quorum is set artificially to 1." */
     @Test
-    void eitherOfTwoNodesGoesOn() {
+    void eitherOfTwoNodesKeepsQuorum() {
         Votes two = new Votes(
                 of(2, Votes.Rules.NONE).voters(),
                 Optional.empty(),
@@ -91,7 +91,11 @@ final class VotesTest {
                 new Votes.Rules(true, true, false, 10_000, new TieBreaker.None()));
         assertThat(two.without(Set.of(1)))
                 .isEqualTo(new Forecast(
-                        true, 1, 1, "1 of 2 votes would remain, 1 is needed: two_node lets one member go on", false));
+                        true,
+                        1,
+                        1,
+                        "1 of 2 votes would remain, 1 is needed: two_node allows a single member to keep quorum",
+                        false));
         assertThat(two.pillars()).isEmpty();
         assertThat(of(2, Votes.Rules.NONE).pillars())
                 .extracting(Votes.Pillar::label)
@@ -100,9 +104,9 @@ final class VotesTest {
 
     // ------------------------------------------------------------------ last_man_standing
 
-    /** The chain of events of votequorum(5): 8, 5, 3, and 2 are left. */
+    /** The sequence from votequorum(5): 8, 5, 3 and 2 nodes remain. */
     @Test
-    void eightNodesLoseSixInACascade() {
+    void eightNodesLoseSixInCascade() {
         Votes eight = of(8, rules(true, new TieBreaker.None()));
         assertThat(eight.without(from(6, 8)).quorate()).isTrue();
 
@@ -134,14 +138,14 @@ final class VotesTest {
 
     /** "The cluster can retain quorum by losing, in a cascade fashion, up to 6 nodes": not at once. */
     @Test
-    void whatIsTooMuchAtOnceMayDoOneByOne() {
+    void lossThatFailsAtOnceCanSucceedOneByOne() {
         Votes eight = of(8, rules(true, new TieBreaker.None()));
         Forecast six = eight.without(from(3, 8));
         assertThat(six.quorate()).isFalse();
         assertThat(six.oneByOne()).isTrue();
         assertThat(six.because())
                 .isEqualTo(
-                        "2 of 8 votes would remain, 5 are needed; one by one, with more than 10 seconds between, it would survive (last_man_standing)");
+                        "2 of 8 votes would remain, 5 are needed; quorum would survive losing them one at a time, more than 10 seconds apart (last_man_standing)");
         assertThat(eight.without(from(2, 8)).oneByOne())
                 .as("from two to one only with a tie-breaker")
                 .isFalse();
@@ -149,11 +153,11 @@ final class VotesTest {
 
     /** "In order to downgrade from 2 nodes to a 1 node cluster, the auto_tie_breaker feature must also be enabled." */
     @Test
-    void theLastManNeedsATieBreaker() {
+    void lastNodeNeedsTieBreaker() {
         Votes eight = of(8, rules(true, new TieBreaker.Lowest(1)));
         assertThat(eight.without(from(2, 8)).oneByOne()).isTrue();
         assertThat(eight.without(Set.of(1, 3, 4, 5, 6, 7, 8)).oneByOne())
-                .as("if the lowest goes last, the other one is not enough")
+                .as("if the lowest ID is lost last, the remaining node has no quorum")
                 .isFalse();
     }
 
@@ -161,7 +165,7 @@ final class VotesTest {
 
     /** "The set of nodes that are still in contact with the node that has the lowest nodeid will remain quorate." */
     @Test
-    void theHalfWithTheLowestIdGoesOn() {
+    void halfWithLowestIdKeepsQuorum() {
         Votes eight = of(8, rules(false, new TieBreaker.Lowest(1)));
         assertThat(eight.without(from(5, 8)).quorate()).isTrue();
         assertThat(eight.without(from(5, 8)).because())
@@ -172,7 +176,7 @@ final class VotesTest {
     }
 
     @Test
-    void theHalfWithTheHighestIdGoesOn() {
+    void halfWithHighestIdKeepsQuorum() {
         Votes eight = of(8, rules(false, new TieBreaker.Highest(8)));
         assertThat(eight.without(from(1, 4)).quorate()).isTrue();
         assertThat(eight.without(from(5, 8)).quorate()).isFalse();
@@ -180,12 +184,12 @@ final class VotesTest {
 
     /** "If the first node is present then it will be used, if it was not in the cluster before the split then the second." */
     @Test
-    void aListIsTriedInItsOrder() {
+    void tieBreakerListIsTriedInOrder() {
         TieBreaker list = new TieBreaker.Listed(List.of(5, 3, 1));
         Votes eight = of(8, rules(false, list));
         assertThat(eight.without(from(1, 4)).quorate()).isTrue();
         assertThat(eight.without(from(5, 8)).quorate())
-                .as("5 may live on in the other half")
+                .as("node 5 may still be running in the other half")
                 .isFalse();
         Votes withoutFive = new Votes(
                 of(6, rules(false, list)).voters().stream()
@@ -217,25 +221,25 @@ final class VotesTest {
     }
 
     @Test
-    void ffsplitGivesItsVoteToAHalf() {
+    void ffsplitVotesForHalfOfMembers() {
         Votes four = withDevice(4, new Votes.Device(1, Votes.Algorithm.FFSPLIT), Set.of(1, 2, 3, 4));
         assertThat(four.without(from(3, 4)))
                 .isEqualTo(
-                        new Forecast(true, 3, 3, "3 of 5 votes would remain, 3 are needed, with the QDevice's", false));
+                        new Forecast(true, 3, 3, "3 of 5 votes would remain, 3 are needed, QDevice included", false));
         assertThat(four.without(from(2, 4)).because())
                 .isEqualTo(
-                        "1 of 5 votes would remain, 3 are needed; the QDevice gives its vote only to half of the members or more (ffsplit)");
+                        "1 of 5 votes would remain, 3 are needed; the QDevice votes only for a partition with at least half of the members (ffsplit)");
     }
 
     @Test
-    void lmsGivesItsVotesToTheLast() {
+    void lmsVotesForLastMember() {
         Votes four = withDevice(4, new Votes.Device(3, Votes.Algorithm.LMS), Set.of(1, 2, 3, 4));
         assertThat(four.without(from(2, 4)).quorate()).isTrue();
         assertThat(four.without(from(1, 4)).quorate()).isFalse();
     }
 
     @Test
-    void aDeviceThatASurvivorDoesNotCountIsNotCountedOn() {
+    void deviceThatSurvivorDoesNotCountIsIgnored() {
         Votes two = withDevice(2, new Votes.Device(1, Votes.Algorithm.FFSPLIT), Set.of(1));
         assertThat(two.without(Set.of(2)).quorate()).isTrue();
         assertThat(two.without(Set.of(1)).because())
@@ -244,10 +248,10 @@ final class VotesTest {
     }
 
     @Test
-    void anAlgorithmThatNobodyKnowsIsNotCountedOn() {
+    void deviceWithUnknownAlgorithmIsIgnored() {
         assertThat(Votes.Algorithm.of("2nodelms")).isEqualTo(Votes.Algorithm.OTHER);
         Votes two = withDevice(2, new Votes.Device(1, Votes.Algorithm.OTHER), Set.of(1, 2));
         assertThat(two.without(Set.of(2)).quorate()).isFalse();
-        assertThat(two.without(Set.of(2)).because()).contains("how the QDevice would vote is not known");
+        assertThat(two.without(Set.of(2)).because()).contains("the QDevice's vote cannot be predicted");
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class CasesTest {
 
     @Test
-    void whatFailsComesFirstByItsSeverity() {
+    void failuresComeFirstOrderedBySeverity() {
         List<Finding> first = Cases.of(ReportSamples.run()).checks().stream()
                 .map(check -> check.groups().get(0).finding())
                 .toList();
@@ -32,12 +32,12 @@ class CasesTest {
                         Severity.LOW);
         assertThat(first.subList(failing.size(), first.size()))
                 .noneMatch(finding -> finding.status() == Finding.Status.FAIL);
-        // Of two that matter as much, the broken promise.
+        // At equal severity, an expired waiver comes first.
         assertThat(first.get(1).waiverExpired()).isTrue();
     }
 
     @Test
-    void whatSaysTheSameOfTwoNodesIsToldOnce() {
+    void identicalFindingsOnTwoNodesAreGrouped() {
         Cases.OfCheck login = Cases.of(ReportSamples.run()).checks().stream()
                 .filter(check -> check.id().equals("sshd.root-login"))
                 .findFirst()
@@ -50,7 +50,7 @@ class CasesTest {
     }
 
     @Test
-    void aNodeThatDidNotAnswerIsNoCaseOfAnyCheck() {
+    void unreachableNodeIsNotListedUnderChecks() {
         Run run = ReportSamples.run();
         Cases cases = Cases.of(run);
         assertThat(run.nodes().get(2).state()).isEqualTo(NodeResult.State.UNREACHABLE);
@@ -62,7 +62,7 @@ class CasesTest {
     }
 
     @Test
-    void everyOtherFindingHasANumberAndNumbersAreUnique() {
+    void everyOtherFindingHasUniqueNumber() {
         Run run = ReportSamples.fleet(120, 30).run();
         Cases cases = Cases.of(run);
         Set<Integer> told = new HashSet<>();

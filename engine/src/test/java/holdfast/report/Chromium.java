@@ -23,8 +23,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Debian's Chromium without a window, driven through the DevTools protocol. It has a profile of its own, talks to nobody,
- * and is gone after {@link #close}.
+ * Debian's Chromium in headless mode, driven through the DevTools protocol. It uses its own profile, has background
+ * networking disabled, and exits on {@link #close}.
  */
 final class Chromium implements AutoCloseable {
 
@@ -38,10 +38,10 @@ final class Chromium implements AutoCloseable {
     private final Map<Integer, CompletableFuture<JsonNode>> answers = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<JsonNode>> awaited = new ConcurrentHashMap<>();
 
-    /** What the page complained of: errors, exceptions, and what its policy refused. */
+    /** Errors, exceptions and Content Security Policy violations of the page. */
     private final List<String> complaints = new CopyOnWriteArrayList<>();
 
-    /** Every address that the page asked for. */
+    /** Every URL that the page requested. */
     private final List<String> requests = new CopyOnWriteArrayList<>();
 
     private String session = "";
@@ -54,7 +54,11 @@ final class Chromium implements AutoCloseable {
                 .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** @param home an empty directory */
+    /**
+     * Starts the browser.
+     *
+     * @param home an empty directory
+     */
     static Chromium started(Path home) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "chromium",
@@ -98,7 +102,7 @@ final class Chromium implements AutoCloseable {
             }
             Thread.sleep(50);
         }
-        throw new IOException("chromium does not listen: " + Files.readString(home.resolve("chromium.log")));
+        throw new IOException("chromium is not listening: " + Files.readString(home.resolve("chromium.log")));
     }
 
     private void attach() throws Exception {
@@ -113,11 +117,11 @@ final class Chromium implements AutoCloseable {
         }
     }
 
-    /** Loads a page, after which there are no complaints but of this one. */
+    /** Loads a page and clears the errors of earlier pages. */
     void open(URI address) throws Exception {
         complaints.clear();
         requests.clear();
-        // Another page first: an address that differs in its fragment alone would load nothing.
+        // Load another page first, because a URL that differs only in its fragment would not reload.
         load("about:blank");
         load(address.toString());
     }
@@ -129,33 +133,37 @@ final class Chromium implements AutoCloseable {
         loaded.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** The window's size, in CSS pixels. */
+    /** Sets the window size, in CSS pixels. */
     void size(int width, int height) throws Exception {
         call(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
     }
 
-    /** @param scheme {@code light} or {@code dark} */
+    /**
+     * Sets the color scheme.
+     *
+     * @param scheme {@code light} or {@code dark}
+     */
     void colours(String scheme) throws Exception {
         call(
                 "Emulation.setEmulatedMedia",
                 Map.of("media", "", "features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
     }
 
-    /** Shows the page as it is printed by someone whose screen is dark; until {@link #colours}. */
+    /** Emulates printing with a dark color scheme, until {@link #colours} is called. */
     void paper() throws Exception {
         call(
                 "Emulation.setEmulatedMedia",
                 Map.of("media", "print", "features", List.of(Map.of("name", "prefers-color-scheme", "value", "dark"))));
     }
 
-    /** Whether pages may run their scripts; holds from the next page on. */
+    /** Enables or disables scripts, starting with the next page. */
     void scripts(boolean allowed) throws Exception {
         call("Emulation.setScriptExecutionDisabled", Map.of("value", !allowed));
     }
 
-    /** The value of an expression, as JSON. */
+    /** Evaluates an expression and returns its value as JSON. */
     JsonNode ask(String expression) throws Exception {
         JsonNode answer =
                 call("Runtime.evaluate", Map.of("expression", expression, "returnByValue", true, "awaitPromise", true));
@@ -170,13 +178,13 @@ final class Chromium implements AutoCloseable {
         long until = System.nanoTime() + LIMIT.toNanos();
         while (!ask(expression).asBoolean(false)) {
             if (System.nanoTime() > until) {
-                throw new AssertionError("never came true: " + expression);
+                throw new AssertionError("timed out waiting for: " + expression);
             }
             Thread.sleep(30);
         }
     }
 
-    /** Presses a key that is no letter: {@code Tab}, {@code Enter}, {@code ArrowDown}, {@code Space}, {@code Home}. */
+    /** Presses a special key such as {@code Tab}, {@code Enter}, {@code ArrowDown}, {@code Space} or {@code Home}. */
     void press(String key) throws Exception {
         int code = switch (key) {
             case "Tab" -> 9;
@@ -219,10 +227,10 @@ final class Chromium implements AutoCloseable {
                 return;
             }
         }
-        throw new AssertionError("200 times Tab do not lead to " + selector);
+        throw new AssertionError("200 Tab presses did not reach " + selector);
     }
 
-    /** Types text where the focus is. */
+    /** Types text into the focused element. */
     void type(String text) throws Exception {
         call("Input.insertText", Map.of("text", text));
     }
@@ -234,7 +242,7 @@ final class Chromium implements AutoCloseable {
                         .asString());
     }
 
-    /** As it would be printed on A4. */
+    /** Prints the page to an A4 PDF. */
     byte[] pdf() throws Exception {
         return Base64.getDecoder()
                 .decode(call("Page.printToPDF", Map.of("preferCSSPageSize", true, "printBackground", true))

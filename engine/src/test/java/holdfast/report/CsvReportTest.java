@@ -13,11 +13,11 @@ import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
 import org.junit.jupiter.api.Test;
 
-/** The table, read by an independent parser of RFC 4180. */
+/** Reads the CSV report with an independent RFC 4180 parser. */
 final class CsvReportTest {
 
     @Test
-    void thereIsALinePerFindingInTheRunsOrder() throws Exception {
+    void eachFindingHasOneLineInRunOrder() throws Exception {
         List<CSVRecord> lines = read(ReportSamples.reported());
         assertThat(lines)
                 .extracting(line -> line.get("check"))
@@ -34,7 +34,7 @@ final class CsvReportTest {
     }
 
     @Test
-    void aWaiverSaysWhoUntilWhenAndWhetherItHasExpired() throws Exception {
+    void waiverColumnsShowOwnerExpiryAndState() throws Exception {
         assertThat(read(ReportSamples.reported()))
                 .filteredOn(line -> !line.get("waiver_owner").isEmpty())
                 .extracting(
@@ -47,7 +47,7 @@ final class CsvReportTest {
     }
 
     @Test
-    void everyCellIsReadAsItsCleanedTextAndNoneIsAFormula() {
+    void cellsAreSanitizedAndNeverFormulas() {
         Property.tries(150).forAll(Hostile.said(), evil -> {
             List<CSVRecord> lines = read(ReportSamples.saying(evil.text()));
             assertThat(lines).hasSize(2 * Finding.Status.values().length + 1);

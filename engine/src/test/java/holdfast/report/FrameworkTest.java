@@ -28,19 +28,19 @@ class FrameworkTest {
             Ceph mon_clock_drift_allowed, 0.05 s                         | OTHER    | Other sources                            | Ceph mon_clock_drift_allowed, 0.05 s
             Debian 12                                                    | OTHER    | Other sources                            | Debian 12
             """)
-    void aReferenceIsTakenApart(String reference, Framework.Kind kind, String name, String section) {
+    void referenceIsSplitIntoKindNameAndSection(String reference, Framework.Kind kind, String name, String section) {
         assertThat(Framework.of(reference)).isEqualTo(new Framework(kind, name, section));
     }
 
     @Test
-    void sectionsAreOrderedAsAPersonReadsThem() {
+    void sectionsAreSortedNaturally() {
         assertThat(Stream.of("5.10", "5.2", "Firewall", "5.1.20", "5.1.3", "5.1", "12", "Access")
                         .sorted(Framework::compareSections))
                 .containsExactly("5.1", "5.1.3", "5.1.20", "5.2", "5.10", "12", "Access", "Firewall");
     }
 
     @Test
-    void whateverItIsItHasANameAndLosesNoText() {
+    void anyReferenceHasNameAndLosesNoText() {
         Property.tries(1000).forAll(Gen.text(), reference -> {
             Framework framework = Framework.of(reference);
             assertThat(framework.name()).isNotEmpty();
@@ -49,7 +49,7 @@ class FrameworkTest {
     }
 
     @Test
-    void sectionsHaveAnOrder() {
+    void sectionOrderIsConsistent() {
         Property.tries(1000).forAll(Gen.text(), Gen.text(), (one, other) -> {
             assertThat(Integer.signum(Framework.compareSections(one, other)))
                     .isEqualTo(-Integer.signum(Framework.compareSections(other, one)));

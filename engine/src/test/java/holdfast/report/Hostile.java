@@ -3,10 +3,10 @@ package holdfast.report;
 import holdfast.testkit.Gen;
 import java.util.List;
 
-/** What a hostile node, or a careless colleague, may say: what formats give a meaning to, and any characters at all. */
+/** Malicious or careless input: arbitrary characters, and text with a special meaning in some format. */
 final class Hostile {
 
-    /** Fragments, one at a time. */
+    /** The individual fragments. */
     static final List<String> FRAGMENTS = List.of(
             "=cmd|' /C calc'!A0",
             "+1",
@@ -76,7 +76,7 @@ final class Hostile {
 
     private Hostile() {}
 
-    /** One in every two is made of fragments that formats give a meaning to. */
+    /** Generates text that often contains fragments with a special meaning. */
     static Gen<Said> said() {
         Gen<String> pieces = Gen.from(FRAGMENTS).joined(0, 5);
         Gen<String> any = Gen.text(40);
@@ -84,7 +84,7 @@ final class Hostile {
                 .map(Said::new);
     }
 
-    /** One such text. */
+    /** One generated text. */
     record Said(String text) {
         @Override
         public String toString() {

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The HTML report in a real browser. With {@code -Dshots=DIRECTORY} it leaves pictures to be looked at. */
+/** Tests the HTML report in a real browser. {@code -Dshots=DIRECTORY} saves screenshots for review. */
 @Tag("chromium")
 @Timeout(120)
 class HtmlReportBrowserTest {
 
-    // Chromium's last processes may still write when it is over.
+    // Chromium's last processes may still be writing after the tests end.
     @TempDir(cleanup = CleanupMode.NEVER)
     static Path home;
 
@@ -81,21 +81,21 @@ class HtmlReportBrowserTest {
     }
 
     @Test
-    void thePageShowsTheVerdictTheMapAndTheFindings() throws Exception {
+    void pageShowsSummaryMapAndFindings() throws Exception {
         chromium.open(file(ReportSamples.reported(), "sample"));
         assertThat(texts("h1").get(0)).contains("failures").contains("critical");
         assertThat(visible("#map td > a")).isEqualTo(4 * 9 + 3 * 3);
-        assertThat(visible(".check")).as("what passes is folded").isEqualTo(9);
+        assertThat(visible(".check")).as("passed checks are collapsed").isEqualTo(9);
         assertThat(visible("#filter")).isEqualTo(1);
         shot("desktop-light", true);
     }
 
     @Test
-    void aCellLeadsToItsFindingByKeyboard() throws Exception {
+    void cellLeadsToItsFindingByKeyboard() throws Exception {
         chromium.open(file(ReportSamples.reported(), "sample"));
         chromium.tabTo("#map td > a");
         String first = chromium.ask("document.activeElement.title").asString("");
-        // What fails worst comes first.
+        // The most severe failure comes first.
         assertThat(first).matches("pve1: \\S+ \\(critical\\).*: fail");
         String check = first.replaceFirst("pve1: (\\S+) .*", "$1");
         chromium.press("ArrowRight");
@@ -110,12 +110,12 @@ class HtmlReportBrowserTest {
         assertThat(chromium.ask("document.activeElement.closest('.check').textContent")
                         .asString(""))
                 .contains(check);
-        // One stop for thousands of cells: the next Tab has left the map.
+        // The map is a single tab stop, so the next Tab leaves it.
         chromium.tabTo("summary");
     }
 
     @Test
-    void whereManyNodesAreRowsACellLeadsToItsFindingToo() throws Exception {
+    void cellLeadsToItsFindingWhenNodesAreRows() throws Exception {
         chromium.open(file(ReportSamples.fleet(30, 60), "fleet30"));
         chromium.ask("document.querySelector('#map td.p').click(); true");
         chromium.await("location.hash.startsWith('#f') && document.activeElement.id === location.hash.slice(1)");
@@ -126,7 +126,7 @@ class HtmlReportBrowserTest {
     }
 
     @Test
-    void theSearchNarrowsFindingsAndMapAndSaysHowMuchIsLeft() throws Exception {
+    void searchFiltersFindingsAndMapAndShowsCount() throws Exception {
         chromium.open(file(ReportSamples.reported(), "sample"));
         chromium.tabTo("#q");
         chromium.type("one link");
@@ -140,7 +140,7 @@ class HtmlReportBrowserTest {
     }
 
     @Test
-    void statusAreaSeverityAndNodeAreChosenByKeyboard() throws Exception {
+    void filtersAreOperableByKeyboard() throws Exception {
         chromium.open(file(ReportSamples.reported(), "sample"));
         chromium.tabTo("#node");
         chromium.type("pve1");
@@ -159,12 +159,12 @@ class HtmlReportBrowserTest {
         chromium.tabTo("button[type=reset]");
         chromium.press("Enter");
         chromium.await("location.hash === ''");
-        assertThat(visible(".check")).as("what passes is folded").isEqualTo(9);
+        assertThat(visible(".check")).as("passed checks are collapsed").isEqualTo(9);
         assertThat(visible("#map th.axis")).isEqualTo(4);
     }
 
     @Test
-    void anAddressWithAFilterShowsWhatItShowed() throws Exception {
+    void urlRestoresFilter() throws Exception {
         URI page = file(ReportSamples.reported(), "sample");
         chromium.open(URI.create(page + "#q=grafana&severity=medium"));
         assertThat(texts(".check:not([hidden]) > h3 + p code")).containsExactly("access.token-expiry");
@@ -176,7 +176,7 @@ class HtmlReportBrowserTest {
     }
 
     @Test
-    void anAddressOfAFoldedFindingUnfoldsIt() throws Exception {
+    void urlOfCollapsedFindingExpandsIt() throws Exception {
         URI page = file(ReportSamples.reported(), "sample");
         chromium.open(page);
         String id = chromium.ask("document.querySelector('.quiet .case').id").asString("");
@@ -185,9 +185,9 @@ class HtmlReportBrowserTest {
         assertThat(visible("#" + id)).isEqualTo(1);
     }
 
-    /** A row of a table is a card there, each cell with its column's name. */
+    /** On a phone, each table row is a card whose cells are labeled with their column name. */
     @Test
-    void onAPhoneNoColumnIsOutOfSight() throws Exception {
+    void noColumnIsHiddenOnPhone() throws Exception {
         chromium.size(360, 740);
         chromium.open(file(ReportSamples.reported(), "sample"));
         chromium.ask("document.querySelectorAll('details').forEach(d => { d.open = true; }); true");
@@ -200,9 +200,9 @@ class HtmlReportBrowserTest {
                 .contains("Check");
     }
 
-    /** Of hundreds of nodes the first look is at what is not well; a click brings the rest. */
+    /** A large fleet initially shows only the problems; one click shows the rest. */
     @Test
-    void aLargeFleetBeginsWithWhatIsWrong() throws Exception {
+    void largeFleetInitiallyShowsOnlyProblems() throws Exception {
         chromium.open(file(ReportSamples.fleet(60, 60), "fleet60"));
         long narrow = visible("#map th.axis");
         assertThat(texts("#count").get(0)).contains(" of ");
@@ -215,7 +215,7 @@ class HtmlReportBrowserTest {
     }
 
     @Test
-    void onAPhoneNothingScrollsSidewaysButTablesInTheirBoxes() throws Exception {
+    void pageDoesNotScrollHorizontallyOnPhone() throws Exception {
         for (Reported reported : List.of(
                 ReportSamples.reported(),
                 ReportSamples.fleet(30, 60),
@@ -223,7 +223,7 @@ class HtmlReportBrowserTest {
                 ReportSamples.saying("W W ".repeat(700)))) {
             chromium.size(320, 640);
             chromium.open(file(reported, "phone"));
-            // Unfolded, since what is folded has no width.
+            // Expand everything, because collapsed content has no width.
             chromium.ask("document.querySelectorAll('details').forEach(d => { d.open = true; }); true");
             assertThat(chromium.ask("document.documentElement.scrollWidth").asInt())
                     .isEqualTo(320);
@@ -247,7 +247,7 @@ class HtmlReportBrowserTest {
     }
 
     @Test
-    void textAndItsGroundDifferEnoughInBothModes() throws Exception {
+    void textHasSufficientContrastInBothModes() throws Exception {
         chromium.open(file(ReportSamples.reported(), "sample"));
         for (String scheme : List.of("light", "dark")) {
             chromium.colours(scheme);
@@ -257,7 +257,7 @@ class HtmlReportBrowserTest {
         }
     }
 
-    /** Elements with text whose contrast with what is behind them is below 4.5 (WCAG 2.2, relative luminance). */
+    /** Finds text whose contrast with its background is below 4.5 (WCAG 2.2, relative luminance). */
     private static final String CONTRAST = """
             (() => {
               const parse = c => { const m = c.match(/[\\d.]+/g).map(Number); return m.length === 4 ? m : [...m, 1]; };
@@ -277,7 +277,7 @@ class HtmlReportBrowserTest {
             })()""";
 
     @Test
-    void hostileWordsAreTextAndDoNothing() throws Exception {
+    void maliciousInputIsRenderedAsText() throws Exception {
         String evil = "<script>document.title='owned'</script><img src=x onerror=\"document.title='owned'\">"
                 + "</style></title></svg>\"' onfocus='document.title=1' \u0000\u001b[31m\u202egnp.exe";
         chromium.open(file(ReportSamples.saying(evil), "hostile"));
@@ -296,11 +296,11 @@ class HtmlReportBrowserTest {
     }
 
     @Test
-    void withoutItsScriptEverythingIsThere() throws Exception {
+    void allContentIsVisibleWithoutJavaScript() throws Exception {
         URI page = file(ReportSamples.reported(), "sample");
         chromium.scripts(false);
         chromium.open(page);
-        // The page's own scripts are off; questions from outside are not.
+        // The page's own scripts are disabled; DevTools can still evaluate expressions.
         assertThat(visible("#filter")).isZero();
         assertThat(visible(".quiet .case")).isPositive();
         assertThat(visible(".why p")).isPositive();
@@ -310,7 +310,7 @@ class HtmlReportBrowserTest {
     }
 
     @Test
-    void onPaperAreTheMapAndTheDetailsAndNoControls() throws Exception {
+    void printShowsMapAndDetailsButNoControls() throws Exception {
         chromium.colours("dark");
         chromium.open(file(ReportSamples.reported(), "sample"));
         byte[] pdf = chromium.pdf();
@@ -335,7 +335,7 @@ class HtmlReportBrowserTest {
 
     @Test
     @Tag("exhaustive")
-    void aThousandNodesLoadAndAreFiltered() throws Exception {
+    void thousandNodesLoadAndCanBeFiltered() throws Exception {
         Reported reported = ReportSamples.fleet(1_000, 60);
         String html = ReportFormat.HTML.render(reported);
         Path file = home.resolve("thousand.html");

@@ -69,7 +69,7 @@ class HtmlReportTest {
     }
 
     @Test
-    void nothingThatANodeOrAPersonSaysBecomesMarkup() {
+    void untrustedTextNeverBecomesMarkup() {
         Property.tries(150).forAll(hostile(), evil -> {
             Document page = page(ReportSamples.saying(evil));
             assertThat(page.select("script")).hasSize(1);
@@ -105,7 +105,7 @@ class HtmlReportTest {
     }
 
     @Test
-    void thePageNeedsNothingButItself() {
+    void pageIsSelfContained() {
         for (Reported reported : List.of(ReportSamples.reported(), ReportSamples.fleet(30, 20))) {
             Document page = page(reported);
             assertThat(page.select("[src], [srcset], [style], link, iframe, object, embed, base, img"))
@@ -121,7 +121,7 @@ class HtmlReportTest {
     }
 
     @Test
-    void everyLinkLeadsSomewhereAndEveryIdIsUnique() {
+    void everyLinkHasTargetAndEveryIdIsUnique() {
         for (Reported reported :
                 List.of(ReportSamples.reported(), ReportSamples.fleet(40, 60), ReportSamples.clean())) {
             Document page = page(reported);
@@ -135,12 +135,12 @@ class HtmlReportTest {
     }
 
     @Test
-    void theHeadSaysWhatRanAndWhatCameOut() {
+    void headerSummarizesRunAndResult() {
         Document page = page(ReportSamples.reported());
         assertThat(page.select("h1").text())
                 .isEqualTo(
-                        "7 failures on 3 of 4 nodes and 1 cluster (highest severity: c)ritical; 1 of 4 nodes could not be read");
-        assertThat(page.select(".alarm").text()).contains("1 failure has a waiver that expired");
+                        "7 failures on 3 of 4 nodes and 1 cluster (highest severity: critical); 1 of 4 nodes could not be read");
+        assertThat(page.select(".alarm").text()).contains("1 failure has an expired waiver");
         assertThat(page.select("header").text())
                 .contains(
                         "Friday 20 November 2026, 04:00:12 UTC",
@@ -154,23 +154,23 @@ class HtmlReportTest {
     }
 
     @Test
-    void whatChangedIsToldKindByKindOrThatNothingDid() {
+    void driftIsGroupedByKindOrReportedAsNone() {
         assertThat(page(ReportSamples.reported()).select("#changes h3").eachText())
                 .containsExactly(
                         "▲ Newly failing: 4",
                         "▲ Changed: 1",
-                        "▲ Does not answer: 1",
-                        "▲ Cannot be told any more: 2",
+                        "▲ Unreachable: 1",
+                        "▲ Now unknown: 2",
                         "▲ New: 1",
                         "▲ Gone: 1",
                         "▼ Newly fixed: 1",
                         "▼ Waived: 1");
-        assertThat(page(ReportSamples.clean()).select("#changes").text()).contains("nothing has changed");
+        assertThat(page(ReportSamples.clean()).select("#changes").text()).contains("no changes");
         assertThat(page(ReportSamples.first()).select("#changes").text()).contains("no earlier run to compare");
     }
 
     @Test
-    void theMapHasEveryNodeAndCheckAndTheClustersFindingsForItsMembers() {
+    void mapShowsEveryNodeAndCheckIncludingClusterFindings() {
         Document few = page(ReportSamples.reported());
         assertThat(few.select("#map th.axis").eachText()).containsExactly("pve1", "pve2", "pve3", "backup1");
         Element links = few.select("#map tbody tr").stream()
@@ -189,7 +189,7 @@ class HtmlReportTest {
     }
 
     @Test
-    void aFindingComesWithItsEvidenceItsFixItsWaiverAndItsReason() {
+    void findingShowsEvidenceFixWaiverAndRationale() {
         Document page = page(ReportSamples.reported());
         Element expiry = page.select(".check").stream()
                 .filter(check -> check.text().contains("certificate.expiry"))
@@ -211,11 +211,11 @@ class HtmlReportTest {
         assertThat(expiry.select(".why").text())
                 .contains("is what an attacker tries first", "Proxmox VE Administration Guide, Certificate Management");
         assertThat(page.select("#silent li").eachText())
-                .containsExactly("? pve3 unreachable, at the phase connect: no route to host (10.0.0.13:22)");
+                .containsExactly("? pve3 unreachable (connect phase): no route to host (10.0.0.13:22)");
     }
 
     @Test
-    void aFindingIsHeadedByWhatIsWrongAndWhatPassesIsOneTable() {
+    void failureIsHeadedByProblemAndPassesShareOneTable() {
         Document page = page(ReportSamples.reported());
         assertThat(page.select("article.check h3").eachText())
                 .filteredOn(heading -> heading.matches("(critical|high|medium|low) .*"))
@@ -228,7 +228,7 @@ class HtmlReportTest {
     }
 
     @Test
-    void aPageCanHaveATitleAndAnOrganisation() {
+    void pageCanHaveTitleAndOrganization() {
         Document page = page(ReportSamples.reported()
                 .under(new Heading(Optional.of("Hardening <Q4>"), Optional.of("Example & Sons"))));
         assertThat(page.title()).startsWith("Hardening <Q4>: ");
@@ -237,7 +237,7 @@ class HtmlReportTest {
     }
 
     @Test
-    void waiversAndFrameworksAndTrendAreTables() {
+    void waiversFrameworksAndTrendAreTables() {
         Document page = page(ReportSamples.reported());
         assertThat(page.select("#waivers tbody th").eachText())
                 .containsExactly("✗ expired", "✓ used", "! unneeded", "! unmatched", "? untold");
@@ -251,7 +251,7 @@ class HtmlReportTest {
     }
 
     @Test
-    void headersHaveScopesBoxesHaveNamesAndHeadingsLeaveOutNoLevel() {
+    void headersRegionsAndHeadingsAreAccessible() {
         for (Reported reported : List.of(ReportSamples.reported(), ReportSamples.fleet(30, 20))) {
             Document page = page(reported);
             assertThat(page.select("th:not([scope])")).isEmpty();
@@ -268,16 +268,16 @@ class HtmlReportTest {
         }
     }
 
-    /** A node may say as much as it likes; the page says how much of it is there. */
+    /** Node output can be arbitrarily long; the page truncates it and marks the truncation. */
     @Test
-    void aMillionCharactersOfEachKindMakeNoEndlessPage() {
+    void hugeTextsAreTruncated() {
         String html = ReportFormat.HTML.render(ReportSamples.saying("\u0000<".repeat(500_000)));
         assertThat(html.length()).isLessThan(6_000_000);
         assertThat(Jsoup.parse(html).select("#findings .message").text()).contains("…");
     }
 
     @Test
-    void theSamplesShowEveryStatus() {
+    void samplesCoverEveryStatus() {
         assertThat(ReportSamples.run().findings().map(Finding::status).collect(Collectors.toSet()))
                 .containsExactlyInAnyOrder(Finding.Status.values());
     }

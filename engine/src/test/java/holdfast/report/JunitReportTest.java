@@ -15,11 +15,11 @@ import org.apache.maven.plugins.surefire.report.ReportTestSuite;
 import org.apache.maven.plugins.surefire.report.TestSuiteXmlParser;
 import org.junit.jupiter.api.Test;
 
-/** The JUnit XML, read by Surefire's own parser. */
+/** Reads the JUnit XML with Surefire's own parser. */
 final class JunitReportTest {
 
     @Test
-    void thereIsASuitePerNodeAndPerClusterAndACasePerCheck() throws Exception {
+    void eachNodeAndClusterIsSuiteAndEachCheckIsCase() throws Exception {
         Run run = ReportSamples.run();
         List<ReportTestSuite> suites = read(ReportSamples.reported());
         assertThat(suites)
@@ -40,31 +40,30 @@ final class JunitReportTest {
     }
 
     @Test
-    void aFailureSaysHowMuchItMattersWhatIsExpectedAndWhatMendsIt() throws Exception {
+    void failureShowsSeverityExpectationAndFix() throws Exception {
         ReportTestCase failed = one(read(ReportSamples.reported()), "nodes.pve1", "sshd.root-login");
         assertThat(failed.hasFailure()).isTrue();
         assertThat(failed.getFailureType()).isEqualTo("high");
-        assertThat(failed.getFailureMessage()).startsWith("root may log in with a password from 10.0.0.0/24");
+        assertThat(failed.getFailureMessage()).startsWith("root can log in with a password from 10.0.0.0/24");
         assertThat(failed.getFailureDetail())
                 .contains("expected: what the policy wants of sshd.root-login")
                 .contains("actual: what the node does about sshd.root-login")
                 .contains("evidence:\n  /etc/holdfast/sshd.root-login:12: Setting yes")
-                .contains("what mends it:\n  write the drop-in")
+                .contains("how to fix:\n  write the drop-in")
                 .contains("fixable with holdfast fix");
     }
 
     @Test
-    void whatIsWaivedIsSkippedAndSaysByWhomUntilWhenAndThatItFails() throws Exception {
+    void waivedFailureIsSkippedWithOwnerAndExpiry() throws Exception {
         ReportTestCase waived = one(read(ReportSamples.reported()), "nodes.pve2", "time.synchronized");
         assertThat(waived.hasSkipped()).isTrue();
         assertThat(waived.getFailureMessage())
                 .isEqualTo(
-                        "accepted by Kim Berg <kim@example.com> until 2027-01-31 (the GPS clock is repaired in January);"
-                                + " it fails (medium): no time service runs");
+                        "waived by Kim Berg <kim@example.com> until 2027-01-31 (the GPS clock is repaired in January); failed (medium): no time service runs");
     }
 
     @Test
-    void anExpiredWaiverIsAFailureThatSaysSo() throws Exception {
+    void expiredWaiverIsReportedAsFailure() throws Exception {
         ReportTestCase failed = one(read(ReportSamples.reported()), "nodes.pve1", "certificate.expiry");
         assertThat(failed.hasFailure()).isTrue();
         assertThat(failed.getFailureMessage())
@@ -73,18 +72,18 @@ final class JunitReportTest {
     }
 
     @Test
-    void whatCouldNotBeToldIsAnError() throws Exception {
+    void unknownResultIsError() throws Exception {
         ReportTestCase unknown = one(read(ReportSamples.reported()), "nodes.pve2", "certificate.served");
         assertThat(unknown.hasError()).isTrue();
         assertThat(unknown.getFailureMessage()).isEqualTo("unknown: port 8006 did not answer within 10 s");
     }
 
     @Test
-    void whateverNodesSayItIsReadAsItsCleanedText() {
+    void arbitraryNodeOutputYieldsValidXml() {
         Property.tries(150).forAll(Hostile.said(), evil -> {
             Reported reported = ReportSamples.saying(evil.text());
             List<ReportTestSuite> suites = read(reported);
-            // A node, a silent one, a cluster.
+            // One node, one unreadable node and one cluster.
             assertThat(suites).hasSize(3);
             assertThat(suites.get(0).getTestCases()).hasSize(Finding.Status.values().length);
             assertThat(suites.get(1).getNumberOfErrors()).isEqualTo(1);

@@ -25,7 +25,7 @@ import org.commonmark.node.Text;
 import org.commonmark.parser.Parser;
 import org.junit.jupiter.api.Test;
 
-/** The Markdown, read by an implementation of CommonMark with GitHub's tables and its links without marks. */
+/** Reads the Markdown report with a CommonMark parser that supports GitHub's tables and autolinks. */
 final class MarkdownReportTest {
 
     private static final Parser PARSER = Parser.builder()
@@ -33,49 +33,50 @@ final class MarkdownReportTest {
             .build();
 
     @Test
-    void itSaysWhatFailsTheWorstFirst() {
+    void failuresAreListedMostSevereFirst() {
         String text = MarkdownReport.render(ReportSamples.reported());
-        assertThat(text).startsWith("## holdfast: 7 checks fail\n");
+        assertThat(text).startsWith("## holdfast: 7 checks failed\n");
         assertThat(text)
                 .containsSubsequence(
                         "### What changed",
                         "### Nodes that could not be checked (1)",
                         "### Waivers that need attention (3)",
-                        "### What fails (7)",
+                        "### Failures (7)",
                         "| critical | `pve1` | `firewall.enabled` |",
                         "| high | `pve1` | `sshd.root-login` |",
                         "| low |",
                         "### Unknown results (2)",
                         "### Waived findings (1)",
                         "`time.synchronized`");
-        assertThat(text).contains("its waiver by Noor Haddad <noor@example.com> expired after 2026-10-31");
+        assertThat(text).contains("waiver by Noor Haddad <noor@example.com> expired after 2026-10-31");
     }
 
     @Test
-    void aRunWhereAllIsWellSaysSo() {
+    void passingRunHasPassedHeadline() {
         assertThat(MarkdownReport.render(ReportSamples.clean()))
                 .startsWith("## holdfast: all is as the policy wants it\n");
     }
 
     @Test
-    void aLargeFleetStillFitsIntoACommentAndSaysHowMuchIsMissing() {
+    void largeFleetFitsInCommentAndCountsOmittedRows() {
         Reported fleet = ReportSamples.fleet(1000, 60);
         String text = MarkdownReport.render(fleet);
         assertThat(text.length()).isBetween(40_000, 65_536);
-        assertThat(text).contains("### What fails (" + fleet.run().count(Finding.Status.FAIL) + ")");
+        assertThat(text).contains("### Failures (" + fleet.run().count(Finding.Status.FAIL) + ")");
         assertThat(text)
-                .containsPattern("\n[0-9]+ more left out here for length; the other formats of the report have them");
+                .containsPattern(
+                        "\n[0-9]+ more omitted to limit the length; see another report format for the full list");
         assertThat(text).contains("### Waived findings (");
-        int shown = (int) text.substring(text.indexOf("### What fails"), text.indexOf("### What could not"))
+        int shown = (int) text.substring(text.indexOf("### Failures"), text.indexOf("### Unknown results"))
                         .lines()
                         .filter(line -> line.startsWith("| ") && !line.startsWith("| severity"))
                         .count()
                 - 1;
-        assertThat(text).contains("\n%d more left out".formatted(fleet.run().count(Finding.Status.FAIL) - shown));
+        assertThat(text).contains("\n%d more omitted".formatted(fleet.run().count(Finding.Status.FAIL) - shown));
     }
 
     @Test
-    void whateverNodesSayIsCodeOrWordsInItsOwnCell() {
+    void nodeOutputStaysTextOrCodeInItsOwnCell() {
         Property.tries(300).forAll(Hostile.said(), evil -> {
             String text = MarkdownReport.render(ReportSamples.saying(evil.text()));
             Node document = PARSER.parse(text);
@@ -85,7 +86,7 @@ final class MarkdownReportTest {
     }
 
     @Test
-    void aTableHasTheRowsAndCellsThatWereWritten() {
+    void cellContentCannotAddRowsOrCells() {
         Property.tries(300).forAll(Hostile.said(), evil -> {
             String cell = MarkdownText.inline(evil.text(), 300);
             Node document = PARSER.parse("| a | b |\n| --- | --- |\n| " + cell + " | " + cell + " |\n| x | y |\n");
@@ -108,7 +109,7 @@ final class MarkdownReportTest {
         });
     }
 
-    /** Nothing but headings, tables, lists, words and code; what is said is in code where it is more than words. */
+    /** Allows only headings, tables, lists, text and code. Anything beyond plain words must be in code. */
     private static final class Strict extends AbstractVisitor {
         @Override
         protected void visitChildren(Node parent) {
@@ -131,7 +132,7 @@ final class MarkdownReportTest {
                                 Code.class);
                 if (child instanceof Text words) {
                     assertThat(words.getLiteral())
-                            .as("nothing that GitHub or GitLab would make a mention, an issue or an address of")
+                            .as("text that GitHub or GitLab would turn into a mention, an issue reference or a link")
                             .doesNotContainPattern("[@#!~%&$`<>|]|www\\.|://|[0-9a-f]{40}");
                 }
                 cells += child instanceof TableCell ? 1 : 0;

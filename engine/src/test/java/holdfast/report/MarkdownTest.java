@@ -22,7 +22,7 @@ class MarkdownTest {
     }
 
     @Test
-    void headingsParagraphsListsAndCodeAreWhatTheyAre() {
+    void headingsParagraphsListsAndCodeAreRendered() {
         Element body = body("""
                 ## Why
 
@@ -50,20 +50,20 @@ class MarkdownTest {
     }
 
     @Test
-    void allElseStaysText() {
+    void otherSyntaxStaysText() {
         Element body = body("<b>x</b> [a](javascript:1) ![i](http://x) a_b_c *d* ` alone, ** alone");
         assertThat(body.select("p").text())
                 .isEqualTo("<b>x</b> [a](javascript:1) ![i](http://x) a_b_c *d* ` alone, ** alone");
     }
 
     @Test
-    void aBlockOfCodeThatNeverEndsEndsWithTheText() {
+    void unclosedCodeBlockEndsWithText() {
         assertThat(body("```").select("pre").stream().map(Element::text)).containsExactly("");
         assertThat(body("a\n```\nb").select("pre").eachText()).containsExactly("b");
     }
 
     @Test
-    void onlyTheseElementsEverComeOfIt() {
+    void onlyAllowedElementsAreProduced() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             Set<String> names = body(text + "\n- " + text + "\n\n```\n" + text).getAllElements().stream()
                     .map(Element::tagName)

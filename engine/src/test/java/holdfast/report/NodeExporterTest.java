@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The metrics, read and told on by the real node_exporter, and looked at by promtool where the machine has it. */
+/** The metrics as a real node_exporter reads and exposes them, also checked by promtool if it is installed. */
 @Tag("prometheus")
 @Timeout(60)
 final class NodeExporterTest {
@@ -68,15 +68,15 @@ final class NodeExporterTest {
     }
 
     @Test
-    void everySeriesOfAFleetIsToldOn() throws Exception {
+    void everySeriesOfFleetIsExposed() throws Exception {
         String text = PrometheusReport.render(ReportSamples.fleet(1000, 60));
         Files.writeString(directory.resolve("holdfast.prom"), text);
         assertThat(scrape()).isEqualTo(series(text));
     }
 
-    /** Two schedules of two fleets write two files: the same metrics, with other series. */
+    /** Schedules for two fleets write two files with the same metrics but different series. */
     @Test
-    void filesOfSeveralFleetsLieSideBySide() throws Exception {
+    void filesOfSeveralFleetsCoexist() throws Exception {
         String one = PrometheusReport.render(ReportSamples.reported());
         String other = PrometheusReport.render(ReportSamples.fleet(20, 30));
         Files.writeString(directory.resolve("one.prom"), one);
@@ -87,7 +87,7 @@ final class NodeExporterTest {
     }
 
     @Test
-    void whateverIsSaidTheFileIsRead() throws Exception {
+    void fileWithMaliciousTextIsAccepted() throws Exception {
         for (String fragment : Hostile.FRAGMENTS) {
             String text = PrometheusReport.render(ReportSamples.saying(fragment + "x" + fragment));
             Files.writeString(directory.resolve("holdfast.prom"), text);
@@ -96,11 +96,11 @@ final class NodeExporterTest {
     }
 
     @Test
-    void promtoolHasNothingToSay() throws Exception {
+    void promtoolReportsNoProblems() throws Exception {
         Path promtool = Path.of("/usr/bin/promtool");
         assumeTrue(
                 Files.isExecutable(promtool),
-                "Debian has promtool in a package of 100 MB, with the server: not worth its weight everywhere");
+                "promtool is not installed: Debian ships it only in the 100 MB server package");
         Path file = Files.writeString(
                 directory.resolve("holdfast.prom"), PrometheusReport.render(ReportSamples.fleet(100, 60)));
         Process check = new ProcessBuilder(promtool.toString(), "check", "metrics")
@@ -113,7 +113,7 @@ final class NodeExporterTest {
         assertThat(check.exitValue()).isZero();
     }
 
-    /** Our series, when the collector says that it read every file. */
+    /** Returns holdfast's series, after asserting that the collector read every file. */
     private Set<String> scrape() throws Exception {
         HttpResponse<String> response = client.send(
                 HttpRequest.newBuilder(metrics).timeout(Duration.ofSeconds(30)).build(),
@@ -122,7 +122,7 @@ final class NodeExporterTest {
         return series(response.body());
     }
 
-    /** Names, labels in any order, and values as numbers; a label that is empty is one that is not there. */
+    /** Normalizes the series: labels are sorted, values are parsed as numbers, and empty labels are dropped. */
     private static Set<String> series(String text) {
         return text.lines()
                 .filter(line -> line.startsWith("holdfast_"))

@@ -18,7 +18,7 @@ import org.commonmark.parser.Parser;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** The OSCAL assessment results, against the schema that NIST publishes. */
+/** Validates the OSCAL assessment results against the schema published by NIST. */
 final class OscalReportTest {
 
     private static final SchemaOf SCHEMA = new SchemaOf("/schema/json/oscal-ar_schema.json");
@@ -33,7 +33,7 @@ final class OscalReportTest {
     }
 
     @Test
-    void anObjectiveIsSatisfiedOnlyWhereEverythingPassesOrDoesNotApply() {
+    void objectiveIsSatisfiedOnlyIfAllFindingsPassOrSkip() {
         JsonNode result = result(ReportSamples.reported());
         assertThat(finding(result, "cluster.quorum").at("/target/status/state").asString())
                 .isEqualTo("satisfied");
@@ -51,7 +51,7 @@ final class OscalReportTest {
     }
 
     @Test
-    void aWaivedFailureIsAnApprovedDeviationUntilItsDayAndAnExpiredOneIsOpen() {
+    void waiverIsApprovedDeviationAndExpiredWaiverIsOpenRisk() {
         List<JsonNode> waived = StreamSupport.stream(
                         result(ReportSamples.reported()).get("risks").spliterator(), false)
                 .filter(risk -> risk.has("deadline"))
@@ -66,7 +66,7 @@ final class OscalReportTest {
     }
 
     @Test
-    void whatWasNotToldIsSaid() {
+    void remarksListUnreadNodesAndUnknownResults() {
         assertThat(result(ReportSamples.reported()).get("remarks").asString())
                 .startsWith("1 of 4 nodes could not be read and were not assessed: pve3.")
                 .contains("findings unknown");
@@ -75,7 +75,7 @@ final class OscalReportTest {
     }
 
     @Test
-    void everythingThatIsReferredToIsThereOnce() {
+    void everyReferencedUuidIsDefinedOnce() {
         JsonNode root = JsonReader.MAPPER.readTree(OscalReport.render(ReportSamples.reported()));
         Set<String> defined = new HashSet<>();
         Set<String> used = new HashSet<>();
@@ -84,15 +84,15 @@ final class OscalReportTest {
         assertThat(defined).allMatch(uuid -> UUID.fromString(uuid).version() == 5);
     }
 
-    /** RFC 9562, appendix A.4, has this one. */
+    /** The test vector from RFC 9562, appendix A.4. */
     @Test
-    void uuidsAreOfVersionFive() {
+    void uuidsAreVersionFive() {
         assertThat(Uuids.named(UUID.fromString("6ba7b810-9dad-11d1-80b4-00c04fd430c8"), "www.example.com"))
                 .hasToString("2ed6657d-e927-568b-95e1-2665a8aea6a2");
     }
 
     @Test
-    void whateverNodesSayItIsValid() {
+    void arbitraryNodeOutputYieldsValidDocument() {
         Property.tries(40).forAll(Hostile.said(), evil -> {
             String json = OscalReport.render(ReportSamples.saying(evil.text()));
             SCHEMA.accepts(json);
@@ -101,7 +101,7 @@ final class OscalReportTest {
     }
 
     @Test
-    void whateverIsSaidIsPlainTextInMarkdown() {
+    void arbitraryTextIsEscapedInMarkdown() {
         Property.tries(300).forAll(Hostile.said(), evil -> {
             JsonNode metadata = JsonReader.MAPPER
                     .readTree(OscalReport.render(ReportSamples.saying(evil.text())))

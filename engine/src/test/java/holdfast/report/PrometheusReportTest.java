@@ -14,7 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The metrics, by the grammar of the text format 0.0.4; {@link NodeExporterTest} has them read by node_exporter. */
+/**
+ * Checks the metrics against the grammar of text format 0.0.4. {@link NodeExporterTest} tests them with node_exporter.
+ */
 final class PrometheusReportTest {
 
     private static final Pattern COMMENT = Pattern.compile("# (HELP|TYPE) (holdfast_[a-z_]+) (\\S.*)");
@@ -22,7 +24,7 @@ final class PrometheusReportTest {
             "(holdfast_[a-z_]+)(\\{[a-z_]+=\"(?:[^\"\\\\]|\\\\[\\\\\"n])*\"(?:,[a-z_]+=\"(?:[^\"\\\\]|\\\\[\\\\\"n])*\")*}) (-?[0-9]+(?:\\.[0-9]+)?)");
 
     @Test
-    void whatOperatorsAlertOnIsThere() {
+    void alertingMetricsArePresent() {
         Map<String, String> samples = read(PrometheusReport.render(ReportSamples.reported()));
         String series = "series=\"%s\"".formatted(ReportSamples.run().context().series());
         assertThat(samples)
@@ -50,13 +52,13 @@ final class PrometheusReportTest {
     }
 
     @Test
-    void aRunWithNothingToCompareWithHasNoDriftAndOneWithoutWaiversNoExpiry() {
+    void driftAndWaiverMetricsAreOmittedIfNotApplicable() {
         assertThat(PrometheusReport.render(ReportSamples.first())).doesNotContain("holdfast_drift");
         assertThat(PrometheusReport.render(ReportSamples.clean())).doesNotContain("next_expiry");
     }
 
     @Test
-    void aThousandNodesAreThousandsOfSeriesAndNotSixtyThousand() {
+    void seriesCountGrowsWithProblemsNotWithChecks() {
         Reported fleet = ReportSamples.fleet(1000, 60);
         Map<String, String> samples = read(PrometheusReport.render(fleet));
         long problems = fleet.run()
@@ -69,7 +71,7 @@ final class PrometheusReportTest {
     }
 
     @Test
-    void whateverIsSaidEveryLineIsOneSeriesAndNoneIsThereTwice() {
+    void arbitraryTextYieldsOneUniqueSeriesPerLine() {
         Property.tries(200).forAll(Hostile.said(), evil -> {
             String text = PrometheusReport.render(ReportSamples.saying(evil.text()));
             assertThat(read(text)).isNotEmpty();
@@ -78,7 +80,7 @@ final class PrometheusReportTest {
         });
     }
 
-    /** Series and their values, each of a metric whose HELP and TYPE came once and before. */
+    /** Returns the series and their values, asserting that each metric has exactly one preceding HELP and TYPE. */
     private static Map<String, String> read(String text) {
         assertThat(text).endsWith("\n");
         Map<String, String> samples = new LinkedHashMap<>();

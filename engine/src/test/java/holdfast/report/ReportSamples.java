@@ -24,10 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Runs as reports get them, made by hand: the same in every test run, with no clock and no chance in them. */
+/** Deterministic sample runs for report tests, independent of the clock and of randomness. */
 public final class ReportSamples {
 
-    /** When the samples' last run began. */
+    /** The start time of the latest sample run. */
     public static final Instant AT = Instant.parse("2026-11-20T04:00:12.250Z");
 
     private static final Duration WEEK = Duration.ofDays(7);
@@ -36,7 +36,7 @@ public final class ReportSamples {
 
     // ------------------------------------------------------------------ checks
 
-    /** Twelve checks of seven areas, by id, in the catalogue's order; three of them are about a cluster. */
+    /** Returns twelve checks from seven areas, by ID, in catalog order. Three of them are cluster checks. */
     public static Map<String, CheckPage> checks() {
         Map<String, CheckPage> pages = new LinkedHashMap<>();
         Stream.of(
@@ -154,7 +154,7 @@ public final class ReportSamples {
 
     // ------------------------------------------------------------------ findings
 
-    /** A finding with all that one of its status has. */
+    /** Returns a finding with every field that applies to its status. */
     public static Finding finding(CheckPage page, Finding.Status status, String message, Optional<Waiver> waiver) {
         boolean failing = status == Finding.Status.FAIL || status == Finding.Status.WAIVED;
         boolean fixable = failing && page.severity() != Severity.LOW;
@@ -213,7 +213,7 @@ public final class ReportSamples {
             "Noor Haddad <noor@example.com>",
             "2026-10-31");
 
-    /** What became of five waivers, one in each state. */
+    /** Returns five waiver reviews, one in each state. */
     public static List<WaiverReview> waivers() {
         return List.of(
                 new WaiverReview(
@@ -241,8 +241,8 @@ public final class ReportSamples {
     }
 
     /**
-     * Three members of a cluster, of which one cannot be reached, and a node that stands alone: failures of every
-     * severity, two waivers at work of which one has expired, a check that cannot be told, one that does not apply.
+     * Returns a run with three cluster members, one of them unreachable, and a standalone node. It has failures of
+     * every severity, an active and an expired waiver, an unknown result and a skipped check.
      */
     public static Run run() {
         String root =
@@ -304,7 +304,7 @@ public final class ReportSamples {
         return run("20261120T040012Z-7b1e", AT, nodes, clusters).withWaivers(waivers());
     }
 
-    /** A week before {@link #run()}: other failures, another node, and pve3 answered. */
+    /** Returns the run one week before {@link #run()}: different failures, an additional node, and pve3 reachable. */
     public static Run before() {
         List<NodeResult> nodes = List.of(
                 node(
@@ -364,7 +364,9 @@ public final class ReportSamples {
                 clusters);
     }
 
-    /** A node that answered; what is not said of its checks passes, and one area does not apply. */
+    /**
+     * Returns a reachable node. Checks without a given finding pass, except that sshd checks are skipped on backup1.
+     */
     private static NodeResult node(String name, Optional<String> cluster, Map<String, Finding> told) {
         List<Finding> findings = new ArrayList<>();
         checks().values().stream().filter(page -> !page.cluster()).forEach(page -> {
@@ -389,7 +391,7 @@ public final class ReportSamples {
                 List.of());
     }
 
-    /** A node that did not answer: all of its checks are unknown. */
+    /** Returns an unreachable node whose results are all unknown. */
     private static NodeResult silent(String name, Optional<String> cluster) {
         String why = "no route to host (10.0.0.13:22)";
         return new NodeResult(
@@ -407,19 +409,19 @@ public final class ReportSamples {
                 List.of());
     }
 
-    /** {@link #run()} with what is different from a week before, and a trend of twelve weeks. */
+    /** Returns {@link #run()} with its drift since the previous week and a twelve-week trend. */
     public static Reported reported() {
         Run run = run();
         return new Reported(run, Optional.of(Drift.between(before(), run, "the approved run")), trend(run), checks());
     }
 
-    /** {@link #run()} alone: nothing to compare with, and the first of its series. */
+    /** Returns {@link #run()} as the first run of its series, without a comparison. */
     public static Reported first() {
         Run run = run();
         return new Reported(run, Optional.empty(), List.of(new TrendPoint(run.id(), AT, run.counts())), checks());
     }
 
-    /** A run in which everything is as the policy wants it, the same as the run before. */
+    /** Returns a run in which all checks pass and nothing has changed. */
     public static Reported clean() {
         Run run = run("20261120T040012Z-7b1e", AT, List.of(node("pve1", Optional.empty(), Map.of())), List.of());
         Run earlier = run(
@@ -433,7 +435,7 @@ public final class ReportSamples {
                 checks());
     }
 
-    /** Twelve weekly runs, the last of which is this one. */
+    /** Returns twelve weekly runs that end with the given one. */
     private static List<TrendPoint> trend(Run last) {
         List<TrendPoint> points = new ArrayList<>();
         int[] failures = {14, 14, 12, 9, 9, 11, 8, 6, 6, 7, 4};
@@ -458,11 +460,11 @@ public final class ReportSamples {
     // ------------------------------------------------------------------ fleets of any size
 
     /**
-     * A fleet in clusters of sixteen: about one finding in twelve fails, in one of a few ways, often with a measurement
-     * of its own; one node in fifty does not answer.
+     * Returns a fleet in clusters of sixteen. About one finding in twelve fails, in one of a few ways and often with
+     * its own measurement. One node in fifty is unreachable.
      *
-     * @param nodes how many
-     * @param checks how many, of twelve areas
+     * @param nodes the number of nodes
+     * @param checks the number of checks, spread over twelve areas
      */
     public static Reported fleet(int nodes, int checks) {
         Map<String, CheckPage> pages = new LinkedHashMap<>();
@@ -563,7 +565,12 @@ public final class ReportSamples {
                 clusters);
     }
 
-    /** @param steady decides in most cases, {@code changing} in one of fifty: what is different from week to week */
+    /**
+     * Returns a pseudo-random finding.
+     *
+     * @param steady determines the result in most cases
+     * @param changing determines it in one case out of fifty, which produces the weekly drift
+     */
     private static Finding chance(CheckPage page, long steady, long changing) {
         long dice = Math.floorMod(changing, 50) == 0 ? changing : steady;
         int side = (int) Math.floorMod(dice / 64, 100L);
@@ -588,7 +595,7 @@ public final class ReportSamples {
                 : finding(page, Finding.Status.PASS, "as the policy wants it", Optional.empty());
     }
 
-    /** SplitMix64's finalizer (Steele, Lea, Flood 2014): an even spread without chance. */
+    /** SplitMix64's finalizer (Steele, Lea, Flood 2014), for an even but deterministic distribution. */
     private static long mix(long value) {
         long z = value + 0x9e3779b97f4a7c15L;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
@@ -596,9 +603,9 @@ public final class ReportSamples {
         return z ^ (z >>> 31);
     }
 
-    // ------------------------------------------------------------------ hostile ones
+    // ------------------------------------------------------------------ malicious input
 
-    /** {@link #reported()}, but the nodes, the inventory and the people say {@code evil} wherever they say anything. */
+    /** Like {@link #reported()}, but every text from a node, the inventory or a user is {@code evil}. */
     public static Reported saying(String evil) {
         Waiver waiver = new Waiver(evil, List.of(evil, evil), evil, evil, LocalDate.parse("2026-10-31"));
         CheckPage page = new CheckPage(

@@ -14,13 +14,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/reports.md and docs/alerts.yml name what there is, and all of it. */
+/** docs/reports.md and docs/alerts.yml list exactly the formats, columns and metrics that exist. */
 final class ReportsPageTest {
 
     private static final Path DOCS = Path.of("..", "docs");
 
     @Test
-    void everyFormatHasARow() throws IOException {
+    void everyFormatHasRow() throws IOException {
         String page = Files.readString(DOCS.resolve("reports.md"));
         for (String format : ReportFormat.labels()) {
             assertThat(page).contains("\n| `" + format + "` |");
@@ -34,7 +34,7 @@ final class ReportsPageTest {
     }
 
     @Test
-    void everyMetricIsExplainedAndTheRulesKnowOnlySuch() throws IOException {
+    void everyMetricIsDocumentedAndRulesUseOnlyExistingOnes() throws IOException {
         Reported sample = ReportSamples.reported();
         Reported all = new Reported(
                 sample.run().withDiscovery(new Comparison(1, List.of(), List.of(), List.of())),

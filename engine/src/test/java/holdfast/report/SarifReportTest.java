@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** The SARIF log, against the schema that OASIS publishes. */
+/** Validates the SARIF log against the schema published by OASIS. */
 final class SarifReportTest {
 
     private static final SchemaOf SCHEMA = new SchemaOf("/schema/sarif-schema-2.1.0.json");
@@ -27,7 +27,7 @@ final class SarifReportTest {
     }
 
     @Test
-    void thereIsAResultForWhatFailsIsWaivedOrCouldNotBeTold() {
+    void failedWaivedAndUnknownFindingsHaveResults() {
         JsonNode run = run(ReportSamples.reported());
         assertThat(run.get("results").size()).isEqualTo((int) ReportSamples.run()
                 .findings()
@@ -35,7 +35,7 @@ final class SarifReportTest {
                 .count());
         for (JsonNode result : run.get("results")) {
             assertThat(result.at("/kind").asString().equals("fail"))
-                    .as("whatever is no failure has no level")
+                    .as("only failures have a level")
                     .isEqualTo(!result.at("/level").asString().equals("none"));
             assertThat(run.get("tool")
                             .get("driver")
@@ -48,7 +48,7 @@ final class SarifReportTest {
 
     /** GitHub: "over 9.0 is critical, from 7.0 to 8.9 is high, from 4.0 to 6.9 is medium and from 0.1 to 3.9 is low". */
     @Test
-    void gitHubShowsARulesSeverityAsItIs() {
+    void securitySeverityMapsToSameLevelOnGitHub() {
         for (JsonNode rule : run(ReportSamples.reported()).at("/tool/driver/rules")) {
             double score =
                     Double.parseDouble(rule.at("/properties/security-severity").asString());
@@ -63,20 +63,20 @@ final class SarifReportTest {
     }
 
     @Test
-    void aWaivedResultIsSuppressedWithItsReasonAndAnExpiredWaiverIsNot() {
+    void onlyActiveWaiverSuppressesResult() {
         for (JsonNode result : run(ReportSamples.reported()).get("results")) {
             boolean waived = result.at("/properties/status").asString().equals("waived");
             assertThat(result.get("suppressions").size()).isEqualTo(waived ? 1 : 0);
             if (waived) {
                 assertThat(result.at("/suppressions/0/justification").asString())
-                        .isEqualTo("accepted by Kim Berg <kim@example.com> until 2027-01-31:"
-                                + " the GPS clock is repaired in January");
+                        .isEqualTo(
+                                "waived by Kim Berg <kim@example.com> until 2027-01-31: the GPS clock is repaired in January");
             }
         }
     }
 
     @Test
-    void everyResultHasAnIdentityOfItsOwnThatTheNextRunHasToo() {
+    void resultFingerprintsAreUniqueAndStableAcrossRuns() {
         Set<String> now = identities(ReportSamples.fleet(60, 40));
         assertThat(now)
                 .hasSize(run(ReportSamples.fleet(60, 40)).get("results").size())
@@ -85,11 +85,11 @@ final class SarifReportTest {
         Reported changed = new Reported(ReportSamples.before(), reported.drift(), List.of(), reported.checks());
         Set<String> both = identities(changed);
         both.retainAll(identities(reported));
-        assertThat(both).as("what fails in both runs").isNotEmpty();
+        assertThat(both).as("failures common to both runs").isNotEmpty();
     }
 
     @Test
-    void aBaselineSaysWhatIsNewAndWithoutOneNothingIsSaid() {
+    void baselineStateIsSetOnlyWithBaseline() {
         JsonNode run = run(ReportSamples.reported());
         assertThat(run.get("baselineGuid").asString()).isNotEmpty();
         assertThat(run.get("results").values().stream()
@@ -101,7 +101,7 @@ final class SarifReportTest {
     }
 
     @Test
-    void theInventoryIsTheFileAndTheNodeTheLogicalLocation() {
+    void inventoryIsPhysicalAndNodeIsLogicalLocation() {
         JsonNode location = run(ReportSamples.reported()).at("/results/0/locations/0");
         assertThat(location.at("/physicalLocation/artifactLocation/uri").asString())
                 .isEqualTo(ReportSamples.run().context().inventory().get(0));
@@ -110,7 +110,7 @@ final class SarifReportTest {
     }
 
     @Test
-    void aNodeThatCouldNotBeReadIsToldByTheInvocation() {
+    void unreadNodeIsReportedInInvocation() {
         JsonNode invocation = run(ReportSamples.reported()).at("/invocations/0");
         assertThat(invocation.get("executionSuccessful").asBoolean()).isFalse();
         assertThat(invocation.get("exitCode").asInt()).isEqualTo(3);
@@ -119,7 +119,7 @@ final class SarifReportTest {
     }
 
     @Test
-    void whateverNodesSayItIsValidAndNoMessageHasALinkOrAPlaceholder() {
+    void arbitraryNodeOutputIsValidWithoutLinksOrPlaceholders() {
         Property.tries(60).forAll(Hostile.said(), evil -> {
             Reported reported = ReportSamples.saying(evil.text());
             String json = SarifReport.render(reported);

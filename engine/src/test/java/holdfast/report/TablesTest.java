@@ -12,11 +12,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Cells and pages hold text and nothing else, whatever the text is. */
+/** CSV cells and HTML pages treat any input as plain text. */
 final class TablesTest {
 
     @Test
-    void noCellIsAFormulaOrLeavesItsQuotes() {
+    void cellIsNeverFormulaAndNeverEscapesQuotes() {
         Property.tries(1000).forAll(Gen.text(), Gen.text(), (one, two) -> {
             String line = new Csv().line(List.of(one, two)).toString();
             Matcher cells = Pattern.compile("\"((?:[^\"]|\"\")*)\",\"((?:[^\"]|\"\")*)\"\r\n")
@@ -30,7 +30,7 @@ final class TablesTest {
     }
 
     @Test
-    void aFormulaGetsAnApostropheAndAQuoteIsDoubled() {
+    void formulaIsPrefixedAndQuoteIsDoubled() {
         assertThat(new Csv().line(List.of("=1+1", " @ops", "-2", "+3", "a=b", "say \"no\"", "")))
                 .hasToString("\"'=1+1\",\"' @ops\",\"'-2\",\"'+3\",\"a=b\",\"say \"\"no\"\"\",\"\"\r\n");
     }
@@ -48,9 +48,9 @@ final class TablesTest {
         });
     }
 
-    /** The browser runs the script and takes the style only if these digests are right. */
+    /** The browser only runs the script and applies the style if these digests match. */
     @Test
-    void thePageAllowsItsOwnScriptAndStyleAlone() throws Exception {
+    void pageAllowsOnlyItsOwnScriptAndStyle() throws Exception {
         String page = new Html("a < b", List.of("page.css", "access.css"), "access.js").finished();
         for (String kind : List.of("style", "script")) {
             Matcher body =
@@ -60,7 +60,7 @@ final class TablesTest {
                     .encodeToString(MessageDigest.getInstance("SHA-256")
                             .digest(body.group(1).getBytes(StandardCharsets.UTF_8)));
             assertThat(page).contains(kind + "-src 'sha256-" + digest + "'");
-            assertThat(body.find()).as("one of a kind").isFalse();
+            assertThat(body.find()).as("only one element of each kind").isFalse();
         }
         assertThat(page)
                 .contains("default-src 'none'", "<title>a &lt; b</title>")

@@ -28,7 +28,7 @@ class FingerprintTest {
                 .isNotEqualTo(first);
     }
 
-    /** A change of this value raises drift for every user, unless the version changes too. */
+    /** Changing this value causes drift for every user, unless the version changes too. */
     @Test
     void formatIsStable() {
         assertThat(Fingerprint.of(Status.FAIL, Severity.HIGH, List.of("port=22")))

@@ -73,7 +73,7 @@ final class MergeTest {
     }
 
     @Test
-    void thePartsMakeOneRunWhateverTheirOrder() {
+    void shardsMergeIntoOneRunInAnyOrder() {
         Run one = part(1, 2, 3, "p", List.of("pve10", "pve2"));
         Run two = part(2, 2, 3, "p", List.of("pve1"));
         Run run = Merge.of(List.of(two, one), CHECKS).run();
@@ -86,16 +86,16 @@ final class MergeTest {
     }
 
     @Test
-    void whatPassesInEachPartOfAClusterIsKnownOnlyWhereOneMemberTellsItForAll() {
+    void splitClusterPassesOnlyChecksOfSharedData() {
         Finding pass = finding("a.b", Finding.Status.PASS, "2 members agree");
         assertThat(merged(pass, pass).status()).isEqualTo(Finding.Status.UNKNOWN);
-        assertThat(merged(pass, pass).message()).contains("asked in different shards", "2 members agree");
+        assertThat(merged(pass, pass).message()).contains("scanned in different shards", "2 members agree");
         Finding shared = finding("shared.b", Finding.Status.PASS, "no API token has expired");
         assertThat(merged(shared, shared)).isEqualTo(shared);
     }
 
     @Test
-    void whatFailsWhereverItWasAskedFailsAndAContradictionIsUnknown() {
+    void failuresAreCombinedAndContradictionIsUnknown() {
         Finding one = finding("a.b", Finding.Status.FAIL, "pve1 does not encrypt");
         Finding other = finding("a.b", Finding.Status.FAIL, "pve2 does not encrypt");
         Finding silent = finding("a.b", Finding.Status.UNKNOWN, "no answer");
@@ -108,7 +108,7 @@ final class MergeTest {
     }
 
     @Test
-    void aFailureThatOneMemberAloneShowsStaysOneWithWhatItSays() {
+    void failureOfSingleMemberIsPreserved() {
         Finding fail = failure("each.b", "pve1 has no quorum");
         assertThat(merged(finding("each.b", Finding.Status.PASS, "quorate"), fail))
                 .isEqualTo(fail);
@@ -120,7 +120,7 @@ final class MergeTest {
         assertThat(merged(fail, failure("each.b", "pve2 has no quorum")))
                 .returns("pve1 has no quorum; pve2 has no quorum", Finding::message)
                 .returns(List.of("read: pve1 has no quorum", "read: pve2 has no quorum"), Finding::evidence)
-                .returns(List.of("mend: pve1 has no quorum", "mend: pve2 has no quorum"), Finding::advice);
+                .returns(List.of("fix: pve1 has no quorum", "fix: pve2 has no quorum"), Finding::advice);
     }
 
     private static Finding failure(String check, String message) {
@@ -134,7 +134,7 @@ final class MergeTest {
                 "",
                 "",
                 List.of("read: " + message),
-                List.of("mend: " + message),
+                List.of("fix: " + message),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -143,7 +143,7 @@ final class MergeTest {
     }
 
     @Test
-    void noPassIsMadeOfPartsThatDidNotSeeAll() {
+    void incompleteShardsNeverMergeIntoPass() {
         for (String check : List.of("a.b", "shared.b", "each.b")) {
             Finding pass = finding(check, Finding.Status.PASS, "fine");
             assertThat(merged(pass, finding(check, Finding.Status.SKIP, "not all were asked"))
@@ -164,7 +164,7 @@ final class MergeTest {
     }
 
     @Test
-    void shardsOfDifferentRoundsAreRefused() {
+    void shardsOfDifferentRoundsAreRejected() {
         Map<String, Run> parts = new LinkedHashMap<>();
         for (int number : List.of(1, 2)) {
             Run run = part(number, 2, 2, "p", List.of("pve" + number));
@@ -186,15 +186,15 @@ final class MergeTest {
     }
 
     @Test
-    void partsThatDoNotBelongTogetherAreToldByTheCause() {
+    void mismatchedShardsAreReportedWithReason() {
         Run one = part(1, 2, 2, "p", List.of("pve1"));
         assertThat(mismatch(one, part(2, 2, 2, "p", List.of("pve2")))).isEmpty();
-        assertThat(mismatch(one)).contains("no report of shard 2/2", "--shard 2/2");
+        assertThat(mismatch(one)).contains("no report for shard 2/2", "--shard 2/2");
         assertThat(mismatch(one, one)).contains("a.json and b.json are both shard 1/2");
         assertThat(mismatch(one, part(2, 3, 2, "p", List.of("pve2")))).contains("shard 2/3", "one of 2");
-        assertThat(mismatch(one, part(2, 2, 2, "q", List.of("pve2")))).contains("another policy");
+        assertThat(mismatch(one, part(2, 2, 2, "q", List.of("pve2")))).contains("different hosts or policies");
         assertThat(mismatch(one, part(2, 2, 2, "p", List.of("pve1")))).contains("pve1 is in a.json and in b.json");
         assertThat(mismatch(one, part(2, 2, 2, "p", List.of()))).contains("1 nodes of 2");
-        assertThat(mismatch(one, Merge.of(List.of(one), CHECKS).run())).contains("b.json is a whole run");
+        assertThat(mismatch(one, Merge.of(List.of(one), CHECKS).run())).contains("b.json is not a shard");
     }
 }

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** When two names are one machine: only where that is known, and never because nothing speaks against it. */
+/**
+ * Two names are treated as one machine only on positive evidence, never because evidence to the contrary is missing.
+ */
 final class AliasTest {
 
     private static final HostKey KEY = key("ssh-ed25519", 1);
@@ -45,7 +47,7 @@ final class AliasTest {
     }
 
     @Test
-    void theSameKeyAndTheSameIdAreOneMachine() {
+    void sameKeyAndMachineIdAreOneMachine() {
         assertThat(among(
                         machine("a", KEY, "id", "boot", "pve1"),
                         machine("b", OTHER_KEY, "id2", "boot2", "pve2"),
@@ -56,7 +58,7 @@ final class AliasTest {
     }
 
     @Test
-    void clonesOfATemplateAreNot() {
+    void templateClonesAreDifferentMachines() {
         Machine first = machine("a", KEY, "id", "boot", "pve1");
         assertThat(among(first, machine("b", KEY, "id2", "boot2", "pve1")))
                 .as("the key only")
@@ -73,7 +75,7 @@ final class AliasTest {
     }
 
     @Test
-    void whatIsNotKnownIsNotTheSame() {
+    void unknownMachineIdNeverMatches() {
         assertThat(among(machine("a", KEY, "", "boot", "pve1"), machine("b", KEY, "", "boot", "pve1")))
                 .isEmpty();
         assertThat(among(machine("a", KEY, "id", "boot", "pve1"), machine("b", KEY, "", "boot", "pve1")))
@@ -82,20 +84,20 @@ final class AliasTest {
 
     /** known_hosts may have the RSA key for the name and the Ed25519 key for the address. */
     @Test
-    void aMachineMayShowAnotherOfItsKeys() {
+    void machineCanPresentAnotherOfItsKeys() {
         Machine.Marks both = marks(Set.of(KEY, RSA), "id", "boot", "pve1");
         Machine byName = new Machine("a", false, Optional.of(RSA), both);
         assertThat(among(byName, new Machine("b", false, Optional.of(KEY), both)))
                 .extracting(Alias::name)
                 .containsExactly("b");
-        // It lists the other one's key, and has not got it.
+        // This machine lists the other one's key but does not have it.
         Machine pretender = new Machine(
                 "b", false, Optional.of(OTHER_KEY), marks(Set.of(KEY, RSA, OTHER_KEY), "id", "boot", "pve1"));
         assertThat(among(byName, pretender)).isEmpty();
     }
 
     @Test
-    void thisMachineIsKnownByItsBootAndGoesByTheNameThatALoginCanBeProvedOn() {
+    void localMachineIsMatchedByBootIdAndSshNameIsPreferred() {
         Machine here = new Machine("here", true, Optional.empty(), marks(Set.of(), "id", "boot", "pve1"));
         assertThat(among(here, machine("a", KEY, "id", "boot", "pve1"), machine("b", KEY, "id", "boot", "pve1")))
                 .containsExactly(
@@ -105,7 +107,7 @@ final class AliasTest {
     }
 
     @Test
-    void whatANodeSaysIsReadWithCare() {
+    void invalidIdentifiersAreIgnored() {
         Machine.Marks marks = Machine.parse(Sections.parse("""
             #: machine-id
             uninitialized
@@ -134,7 +136,7 @@ final class AliasTest {
     }
 
     @Test
-    void theyAreToldInOneSentence() {
+    void aliasesAreDescribedInOneSentence() {
         assertThat(Alias.words(List.of())).isEmpty();
         assertThat(Alias.words(List.of(new Alias("b", "a", "x"), new Alias("d", "c", "x"))))
                 .contains("b is a, d is c: the same machines by x");

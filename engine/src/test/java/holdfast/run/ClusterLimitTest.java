@@ -21,7 +21,7 @@ final class ClusterLimitTest {
         return wave;
     }
 
-    /** How many ask in each of five waves, where a server takes so long for each of them. */
+    /** Returns the number of concurrent queries in each of five waves, given the server's time per query. */
     private static List<Integer> waves(Duration each) throws InterruptedException {
         return waves(each::multipliedBy);
     }
@@ -40,17 +40,17 @@ final class ClusterLimitTest {
     }
 
     @Test
-    void aQuickServerIsAskedByMoreAndMore() throws InterruptedException {
+    void limitGrowsForFastServer() throws InterruptedException {
         assertThat(waves(Duration.ofMillis(10))).containsExactly(5, 10, 20, 40, 80);
     }
 
     @Test
-    void oneThatSlowsDownIsAskedByFewer() throws InterruptedException {
+    void limitShrinksWhenServerSlowsDown() throws InterruptedException {
         assertThat(waves(Duration.ofMillis(400))).containsExactly(5, 10, 20, 5, 10);
     }
 
     @Test
-    void oneThatHangsIsWaitedForByAFewAndThenByAllTheRest() throws InterruptedException {
+    void hungServerLiftsLimitAfterFirstTimeout() throws InterruptedException {
         AtomicLong now = new AtomicLong();
         ClusterLimit limit = new ClusterLimit(now::get);
         List<ClusterLimit.Permit> first = wave(limit);
@@ -61,13 +61,13 @@ final class ClusterLimitTest {
     }
 
     @Test
-    void oneThatGivesUpUnderManyIsNotTakenForHung() throws InterruptedException {
+    void timeoutUnderLoadIsNotTreatedAsHang() throws InterruptedException {
         assertThat(waves(waiting -> waiting > 5 ? ClusterLimit.TIMEOUT : Duration.ZERO))
                 .containsExactly(5, 10, 5, 10, 5);
     }
 
     @Test
-    void oneThatIsSlowForAFewIsNeverAskedByMore() throws InterruptedException {
+    void limitStaysLowForSlowServer() throws InterruptedException {
         assertThat(waves(Duration.ofSeconds(3))).containsOnly(ClusterLimit.FEW);
     }
 }

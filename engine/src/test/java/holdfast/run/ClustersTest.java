@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Two clusters of one name are told apart, also where a member cannot say whose it is. */
+/** Two clusters with the same name are distinguished, even if a member cannot read its CA. */
 final class ClustersTest {
 
     private record Node(String name, Membership membership, Optional<String> authority) {}
@@ -47,38 +47,38 @@ final class ClustersTest {
     }
 
     @Test
-    void theAuthorityDecides() {
+    void nodesAreGroupedByCa() {
         assertThat(groups(node("a", "192.0.2", "x"), node("b", "198.51.100", "y"), node("c", "192.0.2", "x")))
                 .containsExactly(List.of("a", "c"), List.of("b"));
     }
 
     @Test
-    void whoCannotReadItJoinsTheOnlyClusterOfThatName() {
+    void nodeWithoutCaJoinsOnlyClusterWithItsName() {
         assertThat(groups(node("a", "192.0.2", "x"), node("b", "203.0.113", "")))
                 .containsExactly(List.of("a", "b"));
     }
 
     @Test
-    void amongTwoOfThatNameTheAddressesTell() {
+    void addressesDistinguishClustersWithSameName() {
         assertThat(groups(node("a", "192.0.2", "x"), node("b", "198.51.100", "y"), node("c", "198.51.100", "")))
                 .containsExactly(List.of("a"), List.of("b", "c"));
     }
 
     @Test
-    void whereNothingTellsItStandsAlone() {
+    void unmatchedNodeFormsOwnGroup() {
         assertThat(groups(node("a", "192.0.2", "x"), node("b", "198.51.100", "y"), node("c", "203.0.113", "")))
                 .containsExactly(List.of("a"), List.of("b"), List.of("c"));
     }
 
     @Test
-    void aClusterThatWasMadeOfANodeOfAnotherKeepsItsAuthority() {
+    void clustersThatShareCaAreKeptApart() {
         assertThat(groups(
                         node("a", "prod", "192.0.2", "x"),
                         node("b", "lab", "198.51.100", "x"),
                         node("c", "prod", "192.0.2", "x"),
                         node("d", "lab", "198.51.100", "")))
                 .containsExactly(List.of("a", "c"), List.of("b", "d"));
-        // A name that was changed on one member only does not make two clusters.
+        // A name change on a single member does not split the cluster.
         assertThat(groups(node("a", "prod", "192.0.2", "x"), node("b", "lab", "192.0.2", "x")))
                 .containsExactly(List.of("a", "b"));
     }

@@ -37,7 +37,7 @@ final class DeferredProbesTest {
     }
 
     @Test
-    void aNodeThatPutsAllOffIsAskedOnceMoreAndForWhatIsDearAlone() throws NodeException {
+    void onlyExpensiveProbesAreRetriedAfterDeferral() throws NodeException {
         List<List<ProbeCommand>> asked = new ArrayList<>();
         probes.collect(
                 commands -> {
@@ -49,7 +49,7 @@ final class DeferredProbesTest {
     }
 
     @Test
-    void oneThatIsLostMeanwhileKeepsItsOtherAnswersAndNobodyWaiting() throws NodeException {
+    void lostConnectionKeepsOtherResultsAndBlocksNoOtherNode() throws NodeException {
         for (int member = 0; member <= ClusterLimit.FEW; member++) {
             Readings readings = probes.collect(
                     commands -> {

@@ -33,7 +33,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Each user's name says how the node treats the login. */
+/** Each user name determines how the fake node treats the login. */
 final class LoginTesterTest implements Connector {
 
     private static final Target NODE =
@@ -66,7 +66,7 @@ final class LoginTesterTest implements Connector {
     }
 
     @Test
-    void resultIsCachedForTheDayWhileItsInputsAreUnchanged() {
+    void resultIsCachedForOneDayWhileInputsAreUnchanged() {
         scan("refused");
         assertThat(scan("refused")).containsEntry("refused", Outcome.FAILED);
         assertThat(attempts).hasSize(1);
@@ -85,7 +85,7 @@ final class LoginTesterTest implements Connector {
     }
 
     @Test
-    void recentRefusalsPostponeTheLogin() {
+    void recentRefusalsPostponeLogin() {
         recentRefusals = "2\n";
         assertThat(scan("good")).containsEntry("good", Outcome.INCOMPLETE);
         assertThat(attempts).isEmpty();

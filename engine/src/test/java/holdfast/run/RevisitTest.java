@@ -33,7 +33,7 @@ class RevisitTest {
     private static final Instant MORNING = Instant.parse("2026-12-21T06:00:00Z");
     private static final Instant EVENING = Instant.parse("2026-12-21T23:59:59Z");
 
-    /** What the node says to what is due. */
+    /** Returns the readings if the node responds to every due probe with this output. */
     private static Readings answered(Revisit revisit, Output output) {
         Map<String, Reading<Output>> answers = new HashMap<>();
         revisit.due().forEach(command -> answers.put(command.name(), Reading.known(output)));
@@ -53,7 +53,7 @@ class RevisitTest {
     }
 
     @Test
-    void whatIsDearIsAskedOnceADay() {
+    void expensiveProbeRunsOncePerDay() {
         Map<String, KeptAnswer> kept = after("one");
         assertThat(kept).containsOnlyKeys("dear", "log");
 
@@ -63,7 +63,7 @@ class RevisitTest {
         Readings readings = answered(same, said("two"));
         assertThat(readings.output(DEAR)).isEqualTo(Reading.known(said("one")));
         assertThat(same.kept(readings))
-                .as("what was not asked for is as old as it was")
+                .as("a cached result keeps its original age")
                 .containsOnlyKeys("log");
 
         assertThat(new Revisit(ALL, kept, EVENING.plusSeconds(1)).due())
@@ -72,7 +72,7 @@ class RevisitTest {
     }
 
     @Test
-    void aLogIsReadOnFromWhereItWas() {
+    void logIsReadFromLastPosition() {
         Revisit next = new Revisit(List.of(LOG), after("one"), EVENING);
         assertThat(next.due().getFirst()).isEqualTo(new ProbeCommand("log", "count", LIMIT, Recall.NOTHING, "o"));
         Readings readings = answered(next, said("two"));
@@ -83,7 +83,7 @@ class RevisitTest {
     }
 
     @Test
-    void anOutageIsAskedAboutAgain() {
+    void outageIsNotCached() {
         ProbeCommand dear =
                 new ProbeCommand("dear", "list", LIMIT, new Recall.Daily(answer -> !answer.contains("down")), "");
         Revisit first = new Revisit(List.of(dear), Map.of(), MORNING);
@@ -96,13 +96,13 @@ class RevisitTest {
     }
 
     @Test
-    void theAnswerToAnotherQuestionIsNone() {
+    void cacheIsIgnoredIfCommandChanged() {
         ProbeCommand other = new ProbeCommand("dear", "smartctl --all", LIMIT, Recall.DAILY, "");
         assertThat(new Revisit(List.of(other), after("one"), EVENING).due()).containsExactly(other);
     }
 
     @Test
-    void aFailureAndALongAnswerAreAskedForAgain() {
+    void failedOrOversizedOutputIsNotCached() {
         Revisit first = new Revisit(ALL, Map.of(), MORNING);
         // PostgreSQL cannot store a NUL.
         for (Output output : List.of(new Output(1, "one", ""), said("x".repeat(70_000)), said("a\0b"))) {

@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Runs that were made up, for tests of what is made from runs. */
+/** Synthetic runs for tests of code that processes runs. */
 public final class Runs {
 
-    /** When the first of them began. */
+    /** The start time of the first run. */
     public static final Instant START = Instant.parse("2026-11-22T04:00:00Z");
 
     private Runs() {}
 
-    /** A finding of one check; its fingerprint follows from its status and message. */
+    /** Returns a finding whose fingerprint is derived from its status and message. */
     public static Finding finding(String check, Severity severity, Finding.Status status, String message) {
         boolean failing = status == Finding.Status.FAIL || status == Finding.Status.WAIVED;
         return new Finding(
@@ -102,7 +102,7 @@ public final class Runs {
                 List.of());
     }
 
-    /** A node that did not answer: what was asked of it is unknown. */
+    /** Returns an unreachable node whose results are all unknown. */
     public static NodeResult silent(String name, String... checks) {
         return new NodeResult(
                 name,

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class ScanTest {
 
     @Test
-    void aBugThatOneNodeMeetsCostsNoOtherNodeItsResult() throws InterruptedException {
+    void bugOnOneNodeDoesNotAffectOthers() throws InterruptedException {
         Connector connector = new Connector() {
             @Override
             public Connection open(Target target, Consumer<Phase> progress) throws NodeException {

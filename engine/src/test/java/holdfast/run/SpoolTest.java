@@ -15,7 +15,7 @@ final class SpoolTest {
     private static final byte[] THIRD = {6, 7, 8, 9};
 
     @Test
-    void whatHasNoRoomGoesIntoAFileThatNobodySees(@TempDir Path directory) throws IOException {
+    void overflowGoesToUnlinkedFile(@TempDir Path directory) throws IOException {
         Spool.Entry first;
         Spool.Entry second;
         try (Spool spool = new Spool(directory, FIRST.length)) {
@@ -33,7 +33,7 @@ final class SpoolTest {
     }
 
     @Test
-    void withoutAPlaceForAFileNothingIsLost(@TempDir Path directory) throws IOException {
+    void dataStaysInMemoryIfNoFileCanBeCreated(@TempDir Path directory) throws IOException {
         try (Spool spool = new Spool(directory.resolve("absent"), 0)) {
             assertThat(spool.put(FIRST).read()).isEqualTo(FIRST);
             assertThat(spool.put(SECOND).read()).isEqualTo(SECOND);

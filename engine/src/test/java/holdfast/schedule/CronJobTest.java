@@ -21,7 +21,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A CronJob that Kubernetes takes, in a pod that the standard "restricted" lets in. */
+/** The CronJob is valid for Kubernetes, and its pod meets the "restricted" Pod Security Standard. */
 final class CronJobTest {
 
     private static CronJob job(TimerSpec timerSpec, UnitArgument... arguments) {
@@ -64,7 +64,7 @@ final class CronJobTest {
     }
 
     @Test
-    void oneRunAtATimeAndNoneTwice() {
+    void runsAreNeitherConcurrentNorRetried() {
         JsonNode job = documents(job(new TimerSpec.Daily(4, 30)).yaml()).getLast();
         assertThat(job.at("/apiVersion").asString()).isEqualTo("batch/v1");
         assertThat(job.at("/kind").asString()).isEqualTo("CronJob");
@@ -76,9 +76,9 @@ final class CronJobTest {
                 .isEqualTo(7800);
     }
 
-    /** Every line of https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted that applies. */
+    /** Every applicable rule of https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted. */
     @Test
-    void thePodIsRestricted() {
+    void podMeetsRestrictedStandard() {
         JsonNode pod = pod(job(new TimerSpec.Daily(4, 30)));
         assertThat(pod.at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
         assertThat(pod.at("/securityContext/runAsUser").asInt()).isPositive();
@@ -96,7 +96,7 @@ final class CronJobTest {
     }
 
     @Test
-    void whatIsMountedIsThereAndTheStateOutlivesThePod() {
+    void mountedVolumesExistAndStateIsPersistent() {
         String yaml = job(new TimerSpec.Daily(4, 30)).yaml();
         JsonNode pod = pod(job(new TimerSpec.Daily(4, 30)));
         assertThat(names(pod.at("/containers/0/volumeMounts"))).isNotEmpty().isEqualTo(names(pod.at("/volumes")));
@@ -110,7 +110,7 @@ final class CronJobTest {
     }
 
     @Test
-    void argumentsArriveAsTheyAreAndKubernetesExpandsNone() {
+    void argumentsAreNotExpandedByKubernetes() {
         JsonNode container = pod(job(
                         new TimerSpec.Daily(4, 30),
                         new UnitArgument("-i"),
@@ -129,9 +129,9 @@ final class CronJobTest {
                         "/etc/holdfast/secrets/ssh-key");
     }
 
-    /** The script runs in a real shell here, with a program that ends as it is told. */
+    /** Runs the script in a real shell, with a program that exits with the given code. */
     @Test
-    void aFindingIsNoFailureOfTheJobAndEverythingElseIs() throws Exception {
+    void findingsDoNotFailJobButOtherErrorsDo() throws Exception {
         String script = pod(job(new TimerSpec.Daily(4, 30)))
                 .at("/containers/0/command/2")
                 .asString()
@@ -147,11 +147,11 @@ final class CronJobTest {
     }
 
     @Test
-    void whatKubernetesCannotHaveIsRefused() {
+    void unsupportedValuesAreRejected() {
         CronJob odd = job(TimerSpec.of("*-*-1/2 06:00"));
         assertThatThrownBy(odd::yaml)
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("Kubernetes has no");
+                .hasMessageContaining("Kubernetes does not support the schedule");
         Schedule schedule = job(new TimerSpec.Daily(4, 0)).schedule();
         Stream.of("a b.yml", "..", "x/y", "é")
                 .forEach(key -> assertThatThrownBy(() ->
@@ -162,9 +162,9 @@ final class CronJobTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Kubernetes' own model knows every field of both documents, and finds none missing. */
+    /** The Kubernetes client model finds no unknown or missing field in either document. */
     @Test
-    void kubernetesOwnModelTakesBothDocuments() throws Exception {
+    void bothDocumentsMatchKubernetesModel() throws Exception {
         List<JsonNode> documents = documents(
                 job(new TimerSpec.Weekly(java.time.DayOfWeek.SUNDAY, 4, 30)).yaml());
         V1PersistentVolumeClaim.validateJsonElement(

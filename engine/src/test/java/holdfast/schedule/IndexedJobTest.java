@@ -14,11 +14,14 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The job of {@code deploy/kubernetes} is one that Kubernetes takes, in pods that the standard "restricted" lets in. */
+/**
+ * The job in {@code deploy/kubernetes} is valid for Kubernetes, and its pods meet the "restricted" Pod Security
+ * Standard.
+ */
 final class IndexedJobTest {
 
     @Test
-    void kubernetesTakesIt() throws IOException {
+    void jobIsValidAndRestricted() throws IOException {
         JsonNode job = JsonMapper.builder()
                 .build()
                 .valueToTree(new Yaml(new SafeConstructor(new LoaderOptions()))

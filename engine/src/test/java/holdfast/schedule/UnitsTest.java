@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is scheduled is what the units say, and systemd takes them. */
+/** The generated units match the schedule, and systemd accepts them. */
 final class UnitsTest {
 
     private static final Units UNITS = new Units(new Templates(UnitsTest.class.getClassLoader()));
@@ -47,7 +47,7 @@ final class UnitsTest {
                 List.of(Path.of("/var/lib/prometheus/node-exporter")));
     }
 
-    /** As a user's crontab can have it: without credentials. */
+    /** Returns the schedule without credentials, as a user's crontab requires. */
     private static Schedule bare(Schedule schedule) {
         return new Schedule(
                 schedule.name(),
@@ -81,7 +81,7 @@ final class UnitsTest {
     }
 
     @Test
-    void keysComeAsCredentialsAndNoneStandsInTheUnit() {
+    void keysArePassedAsCredentials() {
         assertThat(UNITS.service(schedules().getFirst()))
                 .contains("\nLoadCredential=ssh-key:/etc/holdfast/id_ed25519\n")
                 .contains("\nLoadCredentialEncrypted=passphrase:/etc/holdfast/passphrase.cred\n")
@@ -96,7 +96,7 @@ final class UnitsTest {
     }
 
     @Test
-    void aTimerSaysWhenAndMakesUpForWhatWasMissed() {
+    void timerHasScheduleAndIsPersistent() {
         assertThat(schedules().stream().map(UNITS::timer))
                 .satisfiesExactly(
                         daily -> assertThat(daily)
@@ -110,7 +110,7 @@ final class UnitsTest {
     }
 
     @Test
-    void argumentsAreQuotedForSystemdAndForCron() {
+    void argumentsAreQuotedForSystemdAndCron() {
         Schedule odd = schedules().get(2);
         assertThat(UNITS.service(odd))
                 .contains("\nExecStart=/usr/bin/true scan --limit \"prod:&eu:!canary\" --report"
@@ -125,14 +125,14 @@ final class UnitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a\nExecStartPre=/bin/evil", "a\rb", "a\u0000b", "\u2028", ";"})
-    void anArgumentCannotAddALineOrACommand(String argument) {
+    void argumentCannotInjectLineOrCommand(String argument) {
         assertThatThrownBy(() -> schedule(new TimerSpec.Daily(4, 0), Optional.empty(), argument))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Cron takes a backslash before a backslash for nothing, and then the percent sign for a line break. */
+    /** cron treats the first backslash as escaping the second, and then the percent sign as a line break. */
     @Test
-    void cronCannotHoldABackslashBeforeAPercentSign() {
+    void cronRejectsBackslashBeforePercentSign() {
         Schedule schedule = bare(schedule(new TimerSpec.Daily(4, 0), Optional.empty(), "50\\%"));
         assertThatThrownBy(() -> UNITS.cron(schedule))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -140,18 +140,18 @@ final class UnitsTest {
     }
 
     @Test
-    void cronIsNotGivenWhatItCannotDo() {
+    void cronRejectsUnsupportedFeatures() {
         assertThatThrownBy(() -> UNITS.cron(schedules().getFirst()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("cron knows no credentials");
+                .hasMessageContaining("cron does not support credentials");
         Schedule odd = bare(schedule(TimerSpec.of("Mon..Fri *-*-* 06:00"), Optional.empty()));
         assertThatThrownBy(() -> UNITS.cron(odd))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("cron has no 'Mon..Fri *-*-* 06:00'");
+                .hasMessageContaining("cron does not support the schedule 'Mon..Fri *-*-* 06:00'");
     }
 
     @Test
-    void theDelayThatCronDrawsIsOneThatTheShellCanReckon() throws Exception {
+    void cronDelayIsValidShellArithmetic() throws Exception {
         String line = UNITS.cron(bare(schedules().getFirst()));
         String reckoned = line.substring(line.indexOf("$(("), line.indexOf("));") + 2);
         Ran ran = run("/bin/sh", "-c", "echo " + reckoned);
@@ -159,7 +159,7 @@ final class UnitsTest {
     }
 
     @Test
-    void timesAreReadAsSystemdHasThem() {
+    void timesAreParsedLikeSystemd() {
         assertThat(TimerSpec.of("daily")).isEqualTo(new TimerSpec.Daily(0, 0));
         assertThat(TimerSpec.of("Weekly")).isEqualTo(new TimerSpec.Weekly(DayOfWeek.MONDAY, 0, 0));
         assertThat(TimerSpec.of("4:30")).isEqualTo(new TimerSpec.Daily(4, 30));
@@ -172,7 +172,7 @@ final class UnitsTest {
     }
 
     @Test
-    void aCredentialsPathIsTheOnlySpecifierThatSystemdExpands() {
+    void onlyCredentialPathSpecifierIsExpanded() {
         assertThat(new UnitArgument("", Optional.of("ssh-key")).text()).isEqualTo("%d/ssh-key");
         assertThat(new UnitArgument("webhook=@", Optional.of("hook")).text()).isEqualTo("webhook=@%d/hook");
         assertThat(new UnitArgument("%d/ssh-key").text()).isEqualTo("%%d/ssh-key");
@@ -181,7 +181,7 @@ final class UnitsTest {
     }
 
     @Test
-    void aUnitTellsWhetherItIsOursAndUnchanged() {
+    void modifiedAndForeignUnitsAreDetected() {
         String text = UNITS.service(schedules().getFirst());
         assertThat(UnitFile.of(text)).isEqualTo(UnitFile.OURS);
         assertThat(UnitFile.of(text.replace("Nice=5", "Nice=6"))).isEqualTo(UnitFile.CHANGED);
@@ -192,7 +192,7 @@ final class UnitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"relative", "/a b", "/a\nb", "/a%h"})
-    void aPathCannotAddALineOrASpecifier(String path) {
+    void pathCannotInjectLineOrSpecifier(String path) {
         assertThatThrownBy(() -> new Schedule.Credential("key", Path.of(path), false))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("absolute path");
@@ -202,7 +202,7 @@ final class UnitsTest {
     @MethodSource("schedules")
     @Tag("systemd")
     @Timeout(60)
-    void systemdTakesTheUnits(Schedule schedule, @TempDir Path directory) throws Exception {
+    void systemdAcceptsUnits(Schedule schedule, @TempDir Path directory) throws Exception {
         Path service = Files.writeString(directory.resolve(schedule.service()), UNITS.service(schedule));
         Path timer = Files.writeString(directory.resolve(schedule.timer()), UNITS.timer(schedule));
         Ran verified = run("systemd-analyze", "verify", "--man=no", service.toString(), timer.toString());
@@ -211,12 +211,12 @@ final class UnitsTest {
         assertThat(verified.exit()).as(verified.said()).isZero();
     }
 
-    /** The issue's line: below 3 of 10. */
+    /** The required exposure level is below 3 out of 10. */
     @ParameterizedTest
     @MethodSource("schedules")
     @Tag("systemd")
     @Timeout(60)
-    void theServiceIsExposedLessThanThreeOfTen(Schedule schedule, @TempDir Path directory) throws Exception {
+    void serviceExposureIsBelowThree(Schedule schedule, @TempDir Path directory) throws Exception {
         Path service = Files.writeString(directory.resolve(schedule.service()), UNITS.service(schedule));
         Ran scored = run(
                 "systemd-analyze", "security", "--no-pager", "--offline=true", "--threshold=29", service.toString());

@@ -28,7 +28,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void noMoreAreLetInThanSomebodyAllowed() throws Exception {
+    void connectionsNeverExceedConfiguredLimit() throws Exception {
         Admission admission = new Admission(3, now::get);
         List<Admission.Place> places = fill(admission);
         assertThat(places).hasSize(3);
@@ -39,7 +39,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void whoeverHasLoggedInMakesRoomForTheNextLogin() throws Exception {
+    void completedLoginFreesSlotForNextLogin() throws Exception {
         Admission admission = new Admission(1000, now::get);
         List<Admission.Place> places = fill(admission);
         assertThat(places).hasSizeBetween(8, 100);
@@ -48,7 +48,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void theDeadAndThoseWhoWaitForAJumpHostKeepNobodyFromLoggingIn() throws Exception {
+    void unreachableAndQueuedNodesDoNotBlockLogins() throws Exception {
         Admission admission = new Admission(1000, now::get);
         List<Admission.Place> places = fill(admission);
         int logins = places.size();
@@ -57,13 +57,13 @@ final class AdmissionTest {
         places.forEach(place -> place.reached(Phase.CONNECT));
         pass(Duration.ofSeconds(3));
         List<Admission.Place> more = fill(admission);
-        assertThat(more).as("all that were told to connect are silent").hasSize(logins - 1);
+        assertThat(more).as("none of the connecting nodes responds").hasSize(logins - 1);
         more.get(0).close();
         places.get(0).reached(Phase.HOST_KEY);
-        assertThat(admission.hasRoom()).as("one has come back to life").isFalse();
+        assertThat(admission.hasRoom()).as("one node has responded after all").isFalse();
     }
 
-    /** As many as may begin their login do, and are in a moment later. */
+    /** Starts as many logins as allowed and completes them shortly afterward. */
     private List<Admission.Place> loggedIn(Admission admission) throws InterruptedException {
         List<Admission.Place> places = fill(admission);
         pass(Duration.ofMillis(200));
@@ -72,7 +72,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void moreLogInOnlyAfterLoginsWereQuickBesideTheScriptsOfAsMany() throws Exception {
+    void loginLimitGrowsOnlyAfterFastLoginsUnderLoad() throws Exception {
         Admission admission = new Admission(1000, now::get);
         for (int expected : List.of(32, 32, 48, 72)) {
             assertThat(loggedIn(admission)).hasSize(expected);
@@ -80,7 +80,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void loginsBehindOthersScriptsAreNotTakenForDeadUntilThoseAreThrough() throws Exception {
+    void loginsDelayedByScriptUploadsAreNotConsideredDead() throws Exception {
         Admission admission = new Admission(1000, now::get);
         List<Admission.Place> sending = loggedIn(admission);
         fill(admission).forEach(place -> place.reached(Phase.CONNECT));
@@ -91,7 +91,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void nodesThatThinkLongAboutTheirScriptsExcuseNobody() throws Exception {
+    void longRunningScriptsDoNotExcuseStalledLogins() throws Exception {
         Admission admission = new Admission(1000, now::get);
         loggedIn(admission).forEach(Admission.Place::scriptArrived);
         fill(admission).forEach(place -> place.reached(Phase.CONNECT));
@@ -100,7 +100,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void whoIsSilentWhileALaterOneGetsInIsDead() throws Exception {
+    void stalledLoginIsDeadIfLaterOneSucceeds() throws Exception {
         Admission admission = new Admission(1000, now::get);
         admission.enter().reached(Phase.CONNECT);
         pass(Duration.ofMillis(1));
@@ -110,7 +110,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void whoAllowsOneHasOne() throws Exception {
+    void limitOfOneIsStrict() throws Exception {
         Admission admission = new Admission(1, now::get);
         Admission.Place place = admission.enter();
         place.reached(Phase.CONNECT);
@@ -121,7 +121,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void whileAPasswordIsTypedNobodyElseIsLetIn() throws Exception {
+    void noOtherLoginStartsDuringPasswordPrompt() throws Exception {
         Admission admission = new Admission(1000, now::get);
         fill(admission);
         pass(Duration.ofMinutes(5));
@@ -129,7 +129,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void theDeadHaveAnEnd() throws Exception {
+    void unreachableNodesCountTowardLimit() throws Exception {
         Admission admission = new Admission(500, now::get);
         int all = 0;
         for (int i = 0; i < 100; i++) {
@@ -141,7 +141,7 @@ final class AdmissionTest {
         assertThat(all).isEqualTo(500);
     }
 
-    /** Logins on a machine that can do so many per second: what is begun beyond that makes all of them slower. */
+    /** Simulates a machine that handles the given number of logins per second. Any excess slows all of them down. */
     private static double settled(int perSecond, double quickest) {
         Pace pace = new Pace();
         for (int i = 0; i < 3000; i++) {
@@ -152,21 +152,21 @@ final class AdmissionTest {
     }
 
     @Test
-    void asManyLoginsAreBegunAsTheMachineBears() {
-        // 0.2 s on the way, and 300 a second: 60 at the same time are enough.
+    void loginLimitAdaptsToMachineCapacity() {
+        // With 0.2 s of latency and 300 logins per second, 60 concurrent logins are enough.
         assertThat(settled(300, 0.2)).isBetween(45.0, 200.0);
-        // 20 a second: nobody waits for his login longer than three seconds.
+        // At 20 logins per second, no login takes longer than three seconds.
         assertThat(settled(20, 0.2)).isBetween(8.0, 60.0);
         assertThat(settled(4, 0.2)).isBetween(8.0, 12.0);
     }
 
     @Test
-    void theMembersOfAClusterAreAskedAllAtOnce() throws Exception {
+    void clusterMembersAreQueriedConcurrently() throws Exception {
         assertThat(fill(new Admission(500, now::get))).hasSize(32);
     }
 
     @Test
-    void nodesFarAwayAreNotTakenForABusyMachine() {
+    void highLatencyIsNotMistakenForLoad() {
         Pace pace = new Pace();
         for (int i = 0; i < 2000; i++) {
             pace.learn(i < 200 ? 5_000_000 : 300_000_000, true);
@@ -175,7 +175,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void ofAThousandWithDeadOnesAmongThemAllAreVisitedOnceAndNeverTooManyAtOnce() throws Exception {
+    void everyNodeIsProcessedOnceWithinLimit() throws Exception {
         AtomicInteger running = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         List<Integer> nodes = IntStream.range(0, 1000).boxed().toList();

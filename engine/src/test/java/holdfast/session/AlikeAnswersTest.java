@@ -27,7 +27,7 @@ final class AlikeAnswersTest {
     }
 
     @Test
-    void theSameAnswerIsUnderstoodOnceAndAnotherByItself() {
+    void identicalOutputIsParsedOnce() {
         Probe.Command<String> one = probe("one");
         Probe.Command<String> other = probe("other");
         for (int i = 0; i < 3; i++) {
@@ -40,7 +40,7 @@ final class AlikeAnswersTest {
     }
 
     @Test
-    void oldAnswersAreForgotten() {
+    void oldOutputsAreEvicted() {
         Probe.Command<String> probe = probe("one");
         for (int i = 0; i < 100; i++) {
             ask(probe, new Output(0, "answer " + i, ""));
@@ -52,7 +52,7 @@ final class AlikeAnswersTest {
     }
 
     @Test
-    void probesThatAreMadeAnewAreForgotten() {
+    void recreatedProbesAreEvicted() {
         Probe.Command<String> first = probe("one");
         ask(first, new Output(0, "a", ""));
         for (int i = 0; i < 300; i++) {

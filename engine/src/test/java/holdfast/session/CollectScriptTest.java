@@ -38,7 +38,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The script, run by the real /bin/sh of this machine, and what is read from what it prints. */
+/** Runs the script with this machine's /bin/sh and parses its output. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ParameterizedClass
 @EnumSource(Encoding.class)
@@ -90,7 +90,7 @@ final class CollectScriptTest {
         return new ProbeCommand(name, command, Duration.ofSeconds(seconds));
     }
 
-    /** What one run printed, and how it ended. */
+    /** The output and exit status of one run. */
     private record Printed(byte[] out, byte[] err, int exit) {}
 
     private static CollectScript script(List<ProbeCommand> commands) {
@@ -135,7 +135,7 @@ final class CollectScriptTest {
         }
     }
 
-    /** Its own directory only: other scans may run on this machine at the same time. */
+    /** Checks only this script's directory, because other scans may be running on this machine. */
     private static boolean isThere(CollectScript script) {
         return Stream.of("/run", "/dev/shm", "/tmp")
                 .anyMatch(directory -> Files.exists(
@@ -172,10 +172,10 @@ final class CollectScriptTest {
                 : org.assertj.core.api.Assertions.fail(probe + ": " + reading);
     }
 
-    // ------------------------------------------------------------------ one run of everything
+    // ------------------------------------------------------------------ one run with all probes
 
     @Test
-    void theScriptEndsWellAndSaysWhoAndWhen() {
+    void scriptSucceedsAndReportsUserAndTime() {
         assertThat(printed.exit()).isZero();
         assertThat(new String(printed.err(), StandardCharsets.UTF_8)).isEmpty();
         assertThat(frames.trouble()).isNull();
@@ -185,7 +185,7 @@ final class CollectScriptTest {
     }
 
     @Test
-    void outputAndComplaintsAndStatusComeThrough() {
+    void stdoutStderrAndStatusAreCaptured() {
         assertThat(known("a.plain")).isEqualTo(new Output(0, "hello\n", "oops\n"));
         assertThat(known("b.failing")).isEqualTo(new Output(3, "partly\n", "no such thing\n"));
         assertThat(known("c.silent")).isEqualTo(new Output(0, "", ""));
@@ -193,12 +193,12 @@ final class CollectScriptTest {
     }
 
     @Test
-    void bytesOfAnyKindComeThrough() {
+    void binaryOutputIsCaptured() {
         assertThat(known("d.binary")).isEqualTo(new Output(0, "a\0b\ufffd\n\1", ""));
     }
 
     @Test
-    void aProbeThatHangsIsEndedAndHoldsNobodyBack() {
+    void hungProbeIsKilledWithoutBlockingOthers() {
         assertThat(unknown("e.hanging")).isEqualTo("the command timed out after 1 s");
         // Had the script waited for the sleep, its own time limit would have ended it.
         assertThat(script.limit()).isLessThan(Duration.ofMinutes(5));
@@ -206,32 +206,32 @@ final class CollectScriptTest {
     }
 
     @Test
-    void moreThanIsKeptIsSaidToBeSo() {
+    void oversizedOutputIsMarkedTruncated() {
         Output flood = known("f.flood");
         assertThat(flood.truncated()).isTrue();
         assertThat(flood.stdout()).hasSizeLessThanOrEqualTo(CollectScript.ANSWER_LIMIT);
     }
 
     @Test
-    void quotedValuesMeanThemselves() {
+    void quotedValuesAreLiteral() {
         assertThat(known("g.quoted")).isEqualTo(new Output(0, AWKWARD, ""));
     }
 
     @Test
-    void aForgedFrameIsOnlyText() {
+    void forgedFrameIsTreatedAsText() {
         assertThat(known("h.forged").stdout()).startsWith("\nholdfast-00000000").endsWith(" data\nX");
         assertThat(known("a.plain").stdout()).isEqualTo("hello\n");
     }
 
-    /** A node's own words of an earlier visit: they reach no shell. */
+    /** Output from an earlier scan is never interpreted by a shell. */
     @Test
-    void whatWasAnsweredBeforeIsGivenAsItIs() {
+    void previousOutputIsPassedVerbatim() {
         assertThat(known("v.before").stdout()).isEqualTo(AWKWARD);
         assertThat(known("w.before").stdout()).isEqualTo(AWKWARD);
     }
 
     @Test
-    void scriptsInPerlShareAnInterpreterAndNothingElse() {
+    void perlProbesShareInterpreterButNoState() {
         assertThat(known("p.perl")).isEqualTo(new Output(3, AWKWARD + "||2", "oops"));
         assertThat(known("q.dying")).isEqualTo(new Output(255, "partly", "no such thing\n"));
         assertThat(unknown("r.hanging")).isEqualTo("the command timed out after 1 s");
@@ -244,17 +244,17 @@ final class CollectScriptTest {
     }
 
     @Test
-    void noProbeReadsTheScript() {
+    void probeCannotReadScriptFromStdin() {
         assertThat(known("i.input")).isEqualTo(new Output(0, "end\n", ""));
     }
 
     @Test
-    void theEnvironmentIsOurs() {
+    void environmentIsFixed() {
         assertThat(known("j.environment").stdout()).isEqualTo("/usr/sbin:/usr/bin:/sbin:/bin C\n");
     }
 
     @Test
-    void aProbeThatWasKilledHasNoAnswer() {
+    void killedProbeIsUnknown() {
         assertThat(unknown("k.killed")).contains("did not finish");
     }
 
@@ -263,11 +263,11 @@ final class CollectScriptTest {
         assertThat(isThere(script)).isFalse();
     }
 
-    // ------------------------------------------------------------------ what happens on the way
+    // ------------------------------------------------------------------ transport errors
 
-    /** A Known value is what the whole output says, wherever the output ends. */
+    /** Wherever the output is truncated, a Known value equals the value from the complete output. */
     @Test
-    void anOutputThatWasCutOffNeverChangesAnAnswer() {
+    void truncatedOutputNeverChangesResult() {
         CollectScript small = script(List.of(
                 COMMANDS.get(0),
                 COMMANDS.get(1),
@@ -297,7 +297,7 @@ final class CollectScriptTest {
     }
 
     @Test
-    void noiseAroundTheOutputChangesNothing() {
+    void noiseAroundOutputIsIgnored() {
         Random random = new Random(7);
         for (int i = 0; i < 200; i++) {
             byte[] noise = new byte[random.nextInt(300)];
@@ -310,7 +310,7 @@ final class CollectScriptTest {
     }
 
     @Test
-    void randomBytesNeverThrowAndNeverAnswer() {
+    void randomBytesNeverThrowOrYieldResults() {
         Random random = new Random(11);
         for (int i = 0; i < 2000; i++) {
             byte[] bytes = new byte[random.nextInt(2000)];
@@ -320,7 +320,7 @@ final class CollectScriptTest {
     }
 
     @Test
-    void randomTextBetweenOurMarksNeverThrows() {
+    void randomTextBetweenMarkersNeverThrows() {
         Random random = new Random(13);
         String words = " .oer0123456789\nabc-";
         for (int i = 0; i < 2000; i++) {
@@ -333,7 +333,7 @@ final class CollectScriptTest {
     }
 
     @Test
-    void aSizeThatIsALieIsNotBelieved() {
+    void falseSizeIsTreatedAsTruncation() {
         String framed =
                 "%1$s hello 0 1.5\n%1$s index\n999999999 a.plain.o\n0 a.plain.e\n2 a.plain.r\n%1$s data\nhello\n0\n"
                         .formatted(script.nonce());
@@ -344,7 +344,7 @@ final class CollectScriptTest {
     }
 
     @Test
-    void aPasswordThatNobodyAskedForIsSkipped() {
+    void unrequestedPasswordIsSkipped() {
         CollectScript one = script(List.of(COMMANDS.get(0)));
         Printed withPassword =
                 run(one, concat("echo this must not run; exit 9\n".getBytes(StandardCharsets.UTF_8), input(one)));
@@ -354,13 +354,13 @@ final class CollectScriptTest {
         assertThat(new String(withPassword.out(), StandardCharsets.UTF_8)).doesNotContain("this must not run");
     }
 
-    /** A connection that breaks while the script is on its way: what has arrived is not run. */
+    /** If the connection breaks during the upload, the partial script is not run. */
     @Test
-    void aCutOffScriptRunsNothing() throws IOException {
+    void truncatedScriptRunsNothing() throws IOException {
         Path witness = Files.createTempDirectory("holdfast-witness");
         CollectScript touching = script(List.of(command("x.touch", "touch " + Shell.quote(witness + "/touched"), 5)));
         byte[] input = input(touching);
-        // Up to the call of the function in the last line.
+        // Up to the function call on the last line.
         int end = input.length - "main\n".length();
         for (int cut : List.of(0, 40, input.length / 4, input.length / 2, input.length - 60, end - 1, end)) {
             run(touching, Arrays.copyOf(input, cut));
@@ -372,14 +372,14 @@ final class CollectScriptTest {
         Files.delete(witness);
     }
 
-    /** Often, since it depends on what the script does just then. */
+    /** Repeated because the result depends on timing. */
     @RepeatedTest(20)
-    void aScriptThatIsTerminatedLeavesNothingBehind() throws Exception {
+    void terminatedScriptLeavesNothingBehind() throws Exception {
         CollectScript hanging = script(List.of(command("x.hanging", "echo $$; sleep 20", 30)));
         Process process = start(hanging);
         process.getOutputStream().write(input(hanging));
         process.getOutputStream().close();
-        // Its first line is there once it runs; its directory is made right after.
+        // The script prints its first line on startup and creates its directory right after that.
         StringBuilder said = new StringBuilder();
         while (said.indexOf(hanging.nonce() + " hello ") < 0) {
             int next = process.getInputStream().read();
@@ -387,16 +387,16 @@ final class CollectScriptTest {
             said.append((char) next);
         }
         Await.until("the script's directory exists", () -> isThere(hanging));
-        // The login shell's child is timeout(1), which hands the signal on.
+        // The login shell's child is timeout(1), which forwards the signal.
         process.children().forEach(ProcessHandle::destroy);
         assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
         // timeout(1) ends after the script, and the script removes its directory before it ends.
         assertThat(isThere(hanging)).isFalse();
     }
 
-    /** As when the connection breaks: sshd closes the pipe, and the next line of ours has no reader. */
+    /** Simulates a broken connection: sshd closes the pipe, and the script's next write has no reader. */
     @Test
-    void aScriptWhoseReaderIsGoneLeavesNothingBehind() throws IOException, InterruptedException {
+    void scriptWithClosedPipeLeavesNothingBehind() throws IOException, InterruptedException {
         CollectScript one = script(List.of(COMMANDS.get(0), command("x.flood", "head -c 900000 /dev/zero", 5)));
         Process process = start(one);
         process.getInputStream().close();
@@ -411,7 +411,7 @@ final class CollectScriptTest {
         try (OutputStream stdin = process.getOutputStream()) {
             stdin.write(input(late));
         }
-        // Into the data, and away: the pipe holds less than the rest.
+        // Read into the data, then close. The remaining data exceeds the pipe buffer.
         assertThat(process.getInputStream().readNBytes(2000)).hasSize(2000);
         process.getInputStream().close();
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
@@ -419,7 +419,7 @@ final class CollectScriptTest {
     }
 
     @Test
-    void someoneWhoIsNotRootGetsNoFurtherThanTheFirstLine() {
+    void nonRootUserStopsAfterFirstLine() {
         CollectScript one = script(List.of(COMMANDS.get(0)));
         String other = new String(concat(one.parts(Encoding.PLAIN).toArray(byte[][]::new)), StandardCharsets.UTF_8)
                 .replace("$(id -u)", "1000");
@@ -430,9 +430,9 @@ final class CollectScriptTest {
     }
 
     @Test
-    void twoProbesMayNotShareAName() {
+    void duplicateProbeNamesAreRejected() {
         List<ProbeCommand> twice = new ArrayList<>(List.of(COMMANDS.get(0), command("a.plain", "echo other", 5)));
-        assertThatThrownBy(() -> script(twice)).hasMessageContaining("share a name");
+        assertThatThrownBy(() -> script(twice)).hasMessageContaining("duplicate probe name");
     }
 
     private static byte[] concat(byte[]... parts) {
@@ -443,7 +443,7 @@ final class CollectScriptTest {
         return all.toByteArray();
     }
 
-    /** What goes to standard input where no password is needed. */
+    /** Returns the standard input for a run without a password. */
     private byte[] input(CollectScript script) {
         return concat(
                 (script.nonce() + "\n").getBytes(StandardCharsets.UTF_8),

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Whatever a node prints, no answer is told that did not arrive whole, and none is lost that did. */
+/** For any node output, a result is known exactly if it arrived complete. */
 public final class FramesFuzz {
 
     private static final String NONCE = "holdfast-00000000000000000000000000000000";
@@ -34,12 +34,12 @@ public final class FramesFuzz {
         }
     }
 
-    /** Two answers as the script prints them, amid noise, and cut off somewhere or not at all. */
+    /** Checks two results as the script prints them, surrounded by noise and possibly truncated. */
     private static void answers(byte... data) {
         int third = (data.length - 3) / 3;
         byte[] noise = Arrays.copyOfRange(data, 3, 3 + third);
         if (new String(noise, ISO_8859_1).contains(NONCE)) {
-            // Nobody can say the word before he has heard it.
+            // Real noise cannot contain the random nonce.
             return;
         }
         List<byte[]> outputs = List.of(
@@ -67,14 +67,14 @@ public final class FramesFuzz {
         int end = printed.size() * ByteBuffer.wrap(data).getChar() / Character.MAX_VALUE;
         Frames frames = Frames.parse(SCRIPT, Arrays.copyOf(printed.toByteArray(), end));
         for (int i = 0; i < NAMES.size(); i++) {
-            // Its exit status is the last that comes of it.
+            // The exit status is the last part of a result.
             boolean whole = end >= start + ends.get(2 * NAMES.size() + i);
             boolean ended = !List.of("124", "137").contains(status);
             boolean told = frames.answers().get(NAMES.get(i)) instanceof Reading.Known<Output>(var output)
                     && output.stdout()
                             .equals(Output.of(0, outputs.get(i), noise, false).stdout());
             boolean silent = !(frames.answers().get(NAMES.get(i)) instanceof Reading.Known<Output>);
-            require((whole && ended) ? told : silent, "exactly the whole answers are told");
+            require((whole && ended) ? told : silent, "exactly the complete results are known");
         }
     }
 

@@ -15,9 +15,9 @@ final class FramesTest {
     private final CollectScript script =
             CollectScript.of(List.of(new ProbeCommand("one", "ps", Duration.ofSeconds(5))));
 
-    /** A list of processes shows our script, whose random word stands in it. */
+    /** A process listing shows the script itself, including its nonce. */
     @Test
-    void anAnswerMayQuoteTheScript() {
+    void probeOutputCanContainNonce() {
         for (String word : List.of("nowhere", "hello 1", "index\n1 one.o\n", "data\n", "end\n")) {
             String answer = "\n%s %s".formatted(script.nonce(), word);
             String printed =

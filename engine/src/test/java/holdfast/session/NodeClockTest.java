@@ -20,12 +20,12 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** A busy machine does not keep the members' clocks from being compared. */
+/** Load on the controller does not prevent the comparison of member clocks. */
 final class NodeClockTest {
 
     private static final Instant NOW = Instant.parse("2026-12-17T12:00:00Z");
 
-    /** Answers with a time, each line so many milliseconds after it was asked for. */
+    /** A connection that returns the time after each of the given delays, in milliseconds. */
     private static final class Slow implements Connection {
         private final Deque<Long> millis;
         private int asked;
@@ -84,7 +84,7 @@ final class NodeClockTest {
     }
 
     @Test
-    void aVagueMeasurementIsTakenAgainUntilItIsGood() {
+    void impreciseMeasurementIsRepeatedUntilPrecise() {
         Slow connection = new Slow(900L, 600L, 40L, 1L);
 
         assertThat(doubt(400, connection)).isEqualTo(20);
@@ -92,12 +92,12 @@ final class NodeClockTest {
     }
 
     @Test
-    void theBestOfAFewStands() {
+    void bestOfLimitedAttemptsIsUsed() {
         assertThat(doubt(400, new Slow(900L, 600L, 700L, 1000L))).isEqualTo(300);
     }
 
     @Test
-    void aGoodOneCostsNothingMore() {
+    void preciseMeasurementIsNotRepeated() {
         Slow connection = new Slow();
 
         assertThat(doubt(30, connection)).isEqualTo(30);

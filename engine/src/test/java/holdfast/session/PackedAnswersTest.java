@@ -35,7 +35,7 @@ final class PackedAnswersTest {
     }
 
     @Test
-    void whateverWasAnsweredComesBack() {
+    void anyOutputsRoundTrip() {
         for (int i = 0; i < 300; i++) {
             Map<String, Reading<Output>> answers = answers(i % 7, 1 + i * i / 10);
             assertThat(PackedAnswers.unpack(PackedAnswers.pack(answers))).isEqualTo(answers);
@@ -43,7 +43,7 @@ final class PackedAnswersTest {
     }
 
     @Test
-    void whatIsDamagedHasNoOtherAnswers() {
+    void corruptDataNeverYieldsDifferentOutputs() {
         Map<String, Reading<Output>> answers = answers(4, 100);
         byte[] whole = PackedAnswers.pack(answers);
         for (int at = 0; at < whole.length; at++) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 final class SideBySideTest {
 
-    /** Visits 200 nodes, each with a socket that it holds until all have one, or for so many milliseconds. */
+    /** Processes 200 nodes. Each holds a socket until all have one, or for the given number of milliseconds. */
     static final class Visiting {
         private Visiting() {}
 
@@ -38,12 +38,12 @@ final class SideBySideTest {
     }
 
     @Test
-    void moreNodesThanThereAreFileDescriptorsAreVisitedInTurns() throws IOException {
+    void nodesRunInTurnsIfFileDescriptorsAreScarce() throws IOException {
         assertThat(OwnJvm.withFiles(190, Visiting.class, "100")).containsExactly("200 in turns");
     }
 
     @Test
-    void whereThereAreEnoughNobodyWaits() throws IOException {
+    void nodesRunConcurrentlyWithEnoughFileDescriptors() throws IOException {
         assertThat(OwnJvm.withFiles(1024, Visiting.class, "60000")).containsExactly("200 at once");
     }
 }

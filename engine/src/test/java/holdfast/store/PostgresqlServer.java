@@ -16,12 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A PostgreSQL server of Debian's package on loopback, with a directory of its own below {@code /tmp}, which goes with it.
- * It ends when this process does, however that ends: it reads our standard input.
+ * A PostgreSQL server from Debian's package, on loopback, with its own directory under {@code /tmp} that is deleted
+ * afterward. It watches a pipe from this process, so it stops however this process ends.
  */
 final class PostgresqlServer implements AutoCloseable {
 
-    /** The user that owns everything, who logs in with a password. */
+    /** The user that owns everything and logs in with a password. */
     static final String USER = "holdfast";
 
     private final Process process;
@@ -81,7 +81,7 @@ final class PostgresqlServer implements AutoCloseable {
         }
     }
 
-    /** A new database without anything in it; its name is a valid part of a URL. */
+    /** Creates an empty database and returns its name, which is safe to use in a URL. */
     String database() throws SQLException {
         String name = "history" + ++databases;
         try (Connection connection = connect("postgres");
@@ -91,7 +91,10 @@ final class PostgresqlServer implements AutoCloseable {
         return name;
     }
 
-    /** With the password, which {@link StoreAddress#of} would reject: a test cannot set {@code PGPASSFILE} for itself. */
+    /**
+     * Returns a URL with the password, which {@link StoreAddress#of} would reject. A test cannot set {@code PGPASSFILE}
+     * for its own process.
+     */
     String url(String database) {
         return urlWithoutPassword(database) + "&password=" + password;
     }
@@ -150,7 +153,7 @@ final class PostgresqlServer implements AutoCloseable {
         process.getOutputStream().close();
         try {
             if (!process.waitFor(30, TimeUnit.SECONDS)) {
-                throw new IOException("PostgreSQL does not end; its directory is " + directory);
+                throw new IOException("PostgreSQL did not stop; its directory is " + directory);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

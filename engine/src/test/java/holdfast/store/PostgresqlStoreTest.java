@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Against a real server. */
+/** Runs the store contract against a real server. */
 @Tag("postgresql")
 final class PostgresqlStoreTest extends StoreContract {
 
@@ -80,7 +80,7 @@ final class PostgresqlStoreTest extends StoreContract {
     }
 
     @Test
-    void aWrongUserIsToldWhereThePasswordBelongs() {
+    void failedLoginExplainsWherePasswordIsRead() {
         StoreAddress address = new StoreAddress.Server(
                 server.urlWithoutPassword(database).replace("user=" + PostgresqlServer.USER, "user=eve"));
         assertThatThrownBy(() -> Store.open(address, state))
@@ -90,10 +90,10 @@ final class PostgresqlStoreTest extends StoreContract {
     }
 
     @Test
-    void aMissingDatabaseAndAServerThatIsAwayAreNamed() throws IOException {
+    void missingDatabaseAndUnreachableServerAreReported() throws IOException {
         assertThatThrownBy(() -> Store.open(new StoreAddress.Server(server.url("nothing")), state))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("make the database first");
+                .hasMessageContaining("create the database first");
         int closed;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             closed = socket.getLocalPort();
@@ -105,12 +105,12 @@ final class PostgresqlStoreTest extends StoreContract {
     }
 
     @Test
-    void aMissingCertificateOfTheCaIsNamed() throws Exception {
+    void missingCaCertificateIsReported() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread server = Thread.ofVirtual().start(() -> {
                 try (Socket client = socket.accept()) {
                     client.getInputStream().readNBytes(8);
-                    // It speaks TLS: https://www.postgresql.org/docs/current/protocol-flow.html
+                    // Accept TLS: https://www.postgresql.org/docs/current/protocol-flow.html
                     client.getOutputStream().write('S');
                     client.getInputStream().read();
                 } catch (IOException e) {
@@ -129,7 +129,7 @@ final class PostgresqlStoreTest extends StoreContract {
     }
 
     @Test
-    void aWriterWhoseMachineDiesLosesTheLock() throws SQLException, StoreException {
+    void lockOfDeadWriterTimesOut() throws SQLException, StoreException {
         try (Connection writer = new PostgresqlDatabase(server.url(database)).connect();
                 Statement statement = writer.createStatement();
                 ResultSet set = statement.executeQuery("SHOW idle_in_transaction_session_timeout")) {
@@ -139,7 +139,7 @@ final class PostgresqlStoreTest extends StoreContract {
     }
 
     @Test
-    void aWriterThatWaitsTooLongForAnotherSaysSo() throws SQLException, StoreException {
+    void lockTimeoutIsReported() throws SQLException, StoreException {
         try (Store store = open();
                 Connection other = behind();
                 Statement holding = other.createStatement();
@@ -155,24 +155,24 @@ final class PostgresqlStoreTest extends StoreContract {
                             problem -> assertThat(new PostgresqlDatabase("x")
                                             .explained(problem, "written")
                                             .why())
-                                    .contains("another holdfast has been writing"));
+                                    .contains("another holdfast process has held the write lock"));
             holding.execute("ROLLBACK");
         }
     }
 
     @Test
-    void tablesOfSomethingElseAreLeftAlone() throws SQLException {
+    void foreignTablesAreNotTouched() throws SQLException {
         try (Connection connection = behind();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE entry (x INTEGER)");
         }
         assertThatThrownBy(this::open)
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("tables of something else");
+                .hasMessageContaining("tables from another application");
     }
 
     @Test
-    void aDatabaseThatTwoFindEmptyGetsItsTablesOnce() throws Exception {
+    void concurrentFirstOpensCreateTablesOnce() throws Exception {
         Thread[] threads = new Thread[4];
         Exception[] problems = new Exception[threads.length];
         for (int i = 0; i < threads.length; i++) {

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 
-/** Runs that were made up, the same for the same seed. */
+/** Synthetic runs, reproducible for a given seed. */
 final class SomeRuns {
 
     private static final Instant START = Instant.parse("2026-01-01T03:00:00.120Z");
@@ -31,12 +31,12 @@ final class SomeRuns {
 
     private SomeRuns() {}
 
-    /** The id of a number; ids sort as their numbers do. */
+    /** Returns the run ID for a number. IDs sort in the order of their numbers. */
     static String id(int number) {
         return "20260101T030000Z-%06x".formatted(number);
     }
 
-    /** A run with nothing in it. */
+    /** Returns an empty run. */
     static Run empty(int number, String command, String series) {
         return new Run(
                 id(number),
@@ -62,11 +62,11 @@ final class SomeRuns {
     }
 
     /**
-     * A healthy fleet that changes a little every day.
+     * Returns a run of a healthy fleet that changes slightly every day.
      *
      * @param day the number of the run
-     * @param nodes how many
-     * @param checks how many each; five of them, at most, measure something
+     * @param nodes the number of nodes
+     * @param checks the number of checks per node; at most five of them include a measurement
      */
     static Run fleet(int day, int nodes, int checks) {
         RandomGenerator today = new Random(day * 31L + 5);
@@ -109,7 +109,7 @@ final class SomeRuns {
         return with(empty(day, "scan", "fleet"), results, List.of());
     }
 
-    /** Half a percent of all findings change sides each week. */
+    /** Half a percent of all findings change status each week. */
     private static boolean failsOn(int node, int check, int day) {
         boolean fails = new Random(node * 1009L + check).nextInt(12) == 0;
         int week = day / 7;
@@ -161,7 +161,7 @@ final class SomeRuns {
 
     private static Finding steady(String check, int node, boolean fails) {
         Finding.Status status = fails ? Finding.Status.FAIL : Finding.Status.PASS;
-        // A third of the checks quote something of their own node.
+        // A third of the checks include node-specific text.
         String own = check.hashCode() % 3 == 0 ? "node %d: ".formatted(node) : "";
         String message = own
                 + (fails
@@ -212,7 +212,7 @@ final class SomeRuns {
                 Fingerprint.of(Finding.Status.UNKNOWN, Severity.HIGH, List.of(check)));
     }
 
-    /** Something of everything that a run can hold; hostile text included. */
+    /** Returns a run with every kind of content, including malicious text. */
     static Run anything(int number, String series, RandomGenerator chance) {
         List<NodeResult> nodes = new ArrayList<>();
         List<Integer> names = new ArrayList<>(List.of(1, 2, 3, 4, 5));

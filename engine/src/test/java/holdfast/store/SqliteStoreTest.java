@@ -34,9 +34,12 @@ final class SqliteStoreTest extends StoreContract {
         return DriverManager.getConnection("jdbc:sqlite:" + file());
     }
 
-    /** The store that a user has for himself: what follows his own last entry was put in, however well it is chained. */
+    /**
+     * In a user's private store, any entry after the last one that holdfast recorded is forged, even if its hash chain
+     * is valid.
+     */
     @Test
-    void anEntryThatWasForgedBehindTheLastOneIsFound() throws Exception {
+    void forgedEntryAfterLastOneIsDetected() throws Exception {
         Path own = state.resolve("history.db");
         String forged;
         try (Store store = Store.open(new StoreAddress.File(own), state)) {
@@ -48,7 +51,7 @@ final class SqliteStoreTest extends StoreContract {
             store.approve(SomeRuns.id(2), "eve", "because", Instant.EPOCH);
             forged = Files.readString(noted());
         }
-        // As if eve had chained her approval without this program: the note is of the entry before.
+        // Simulate an approval appended without holdfast: the recorded head is the previous entry.
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + own);
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT digest FROM entry WHERE seq = 3")) {
@@ -57,14 +60,14 @@ final class SqliteStoreTest extends StoreContract {
         try (Store store = Store.open(new StoreAddress.File(own), state)) {
             assertThat(store.verify(Claims.NONE).faults())
                     .singleElement()
-                    .satisfies(fault -> assertThat(fault.what()).contains("1 entry came after", "the approval of run"));
+                    .satisfies(fault -> assertThat(fault.what()).contains("1 entry came after", "approval of run"));
             Files.delete(noted());
             assertThat(store.verify(Claims.NONE).notes()).anyMatch(note -> note.contains("vouches"));
         }
     }
 
     @Test
-    void whatVouchesForTheEndMovesWithTheStore() throws Exception {
+    void recordedHeadMovesWithStore() throws Exception {
         Path former = state.resolve("history.db");
         try (Store store = Store.open(new StoreAddress.File(former), state)) {
             store.add(SomeRuns.fleet(1, 2, 3), Optional.empty());
@@ -89,7 +92,7 @@ final class SqliteStoreTest extends StoreContract {
     }
 
     @Test
-    void nobodyElseCanReadIt() throws StoreException, IOException {
+    void storeIsReadableByOwnerOnly() throws StoreException, IOException {
         open().close();
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
                 .isEqualTo("rw-------");
@@ -98,17 +101,17 @@ final class SqliteStoreTest extends StoreContract {
     }
 
     @Test
-    void aFileThatOthersCanWriteOrExchangeIsRefused() throws StoreException, IOException {
+    void fileThatOthersCanWriteOrReplaceIsRejected() throws StoreException, IOException {
         open().close();
         Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-rw----"));
         assertThatThrownBy(this::open).hasMessageContaining("chmod go-w");
         Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-------"));
         Files.setPosixFilePermissions(file().resolveSibling(""), PosixFilePermissions.fromString("rwxrwxrwx"));
-        assertThatThrownBy(this::open).hasMessageContaining("could exchange it");
+        assertThatThrownBy(this::open).hasMessageContaining("could replace the file");
     }
 
     @Test
-    void aSymbolicLinkAndADirectoryAreRefused() throws IOException {
+    void symlinkAndDirectoryAreRejected() throws IOException {
         Path link = Files.createSymbolicLink(state.resolve("link.db"), state.resolve("elsewhere.db"));
         assertThatThrownBy(() -> Store.open(new StoreAddress.File(link), state)).hasMessageContaining("symbolic link");
         assertThat(state.resolve("elsewhere.db")).doesNotExist();
@@ -117,24 +120,24 @@ final class SqliteStoreTest extends StoreContract {
     }
 
     @Test
-    void whatIsNoDatabaseIsNamedAndLeftAlone() throws IOException {
+    void nonDatabaseFileIsReportedAndNotTouched() throws IOException {
         Path file = Files.writeString(state.resolve("notes.txt"), "shopping list, not a database\n".repeat(50));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         assertThatThrownBy(() -> Store.open(new StoreAddress.File(file), state))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("no SQLite database");
+                .hasMessageContaining("not an SQLite database");
         assertThat(file).content().startsWith("shopping list");
     }
 
     @Test
     @Tag("exhaustive")
-    void aSecondRunThatSaysTheSameAddsLittle() throws StoreException, IOException {
+    void similarSecondRunAddsLittleData() throws StoreException, IOException {
         try (Store store = open()) {
             store.add(SomeRuns.fleet(1, 200, 60), Optional.empty());
             long first = Files.size(file());
             store.add(SomeRuns.fleet(2, 200, 60), Optional.empty());
             long second = Files.size(file()) - first;
-            // Five checks of every node measured something else.
+            // Five checks on every node have a different measurement.
             assertThat(second).isLessThan(first / 10).isLessThan(200 * 5 * 120);
             for (int day = 3; day < 12; day++) {
                 store.add(SomeRuns.fleet(day, 200, 60), Optional.empty());
@@ -144,7 +147,7 @@ final class SqliteStoreTest extends StoreContract {
     }
 
     @Test
-    void anAddressIsAFileOrAServerAndHoldsNoPassword() throws StoreException {
+    void addressIsFileOrServerWithoutPassword() throws StoreException {
         assertThat(StoreAddress.of("/var/lib/x.db")).isEqualTo(new StoreAddress.File(Path.of("/var/lib/x.db")));
         assertThat(StoreAddress.of("jdbc:postgresql://db/holdfast?user=x"))
                 .isEqualTo(new StoreAddress.Server("jdbc:postgresql://db/holdfast?user=x"));
@@ -168,9 +171,9 @@ final class SqliteStoreTest extends StoreContract {
         }
     }
 
-    /** As on a backup, or a share that is mounted to look at only. */
+    /** For example, on a backup or a read-only share. */
     @Test
-    void aFirstHistoryThatNobodyMayWriteToOpensToo() throws StoreException, SQLException {
+    void readOnlyVersionOneStoreOpens() throws StoreException, SQLException {
         open().close();
         try (Connection connection = behind();
                 Statement statement = connection.createStatement()) {

@@ -45,7 +45,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What every store promises, whatever database it is in. */
+/** The behavior that every store must have, on any database. */
 abstract class StoreContract {
 
     private static final Instant NOW = Instant.parse("2026-11-22T05:00:00Z");
@@ -54,10 +54,10 @@ abstract class StoreContract {
     @SuppressWarnings("NullAway.Init")
     Path state;
 
-    /** An empty store, another one for each test. */
+    /** Returns the address of an empty store, which is different for each test. */
     abstract StoreAddress address();
 
-    /** A way into the tables, around the store. */
+    /** Opens a direct connection to the tables, bypassing the store. */
     abstract Connection behind() throws SQLException;
 
     final Store open() throws StoreException {
@@ -86,7 +86,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void whatWasStoredRendersToTheSameReport() throws StoreException {
+    void storedRunRendersSameReport() throws StoreException {
         for (int seed = 0; seed < 12; seed++) {
             List<Run> runs = new ArrayList<>();
             Random chance = new Random(seed);
@@ -111,7 +111,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void whatTheRunBeforeSaidTakesNoRoom() throws StoreException, SQLException {
+    void unchangedFindingsAddNoRows() throws StoreException, SQLException {
         try (Store store = open()) {
             add(store, SomeRuns.fleet(0, 40, 30));
             long rows = rows("change");
@@ -140,7 +140,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void runsAreListedAndFoundByTheirBeginning() throws StoreException {
+    void runsAreListedAndFoundByIdPrefix() throws StoreException {
         try (Store store = open()) {
             assertThat(store.list(Filter.ALL)).isEmpty();
             assertThat(store.latest("fleet", Optional.empty(), Optional.empty()))
@@ -175,9 +175,9 @@ abstract class StoreContract {
             assertThat(found.counts().orElseThrow().nodes()).isEqualTo(2);
             assertThat(store.find(SomeRuns.id(5)).counts()).isEmpty();
             assertThatThrownBy(() -> store.read(SomeRuns.id(5))).hasMessageContaining("has no report");
-            assertThatThrownBy(() -> store.read("20260101")).hasMessageContaining("not the only one that begins so");
-            assertThatThrownBy(() -> store.read("2027")).hasMessageContaining("there is no run '2027'");
-            assertThatThrownBy(() -> store.read("%")).hasMessageContaining("is not the id of a run");
+            assertThatThrownBy(() -> store.read("20260101")).hasMessageContaining("is ambiguous");
+            assertThatThrownBy(() -> store.read("2027")).hasMessageContaining("run '2027' not found");
+            assertThatThrownBy(() -> store.read("%")).hasMessageContaining("is not a valid run ID");
         }
     }
 
@@ -186,7 +186,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void aRunIsStoredOnceAndWholeOrNotAtAll() throws StoreException {
+    void runIsStoredOnceAndAtomically() throws StoreException {
         try (Store store = open()) {
             add(store, SomeRuns.fleet(1, 2, 3));
             assertThatThrownBy(() -> add(store, SomeRuns.fleet(1, 2, 3)))
@@ -199,7 +199,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void theLastApprovalOfASeriesCounts() throws StoreException {
+    void latestApprovalOfSeriesWins() throws StoreException {
         try (Store store = open()) {
             add(store, SomeRuns.fleet(1, 2, 3), SomeRuns.fleet(2, 2, 3), SomeRuns.empty(3, "scan", "other"));
             assertThat(store.approved("fleet")).isEmpty();
@@ -215,9 +215,9 @@ abstract class StoreContract {
         }
     }
 
-    /** Of two runs that end at once one tells; a run that was killed holds nobody up for ever. */
+    /** If two runs end at the same time, only one notifies. The claim of a killed run expires. */
     @Test
-    void onlyOneTellsAtATime() throws Exception {
+    void onlyOneRunNotifiesAtOnce() throws Exception {
         try (Store store = open();
                 Store other = open()) {
             Instant now = Instant.parse("2026-11-22T04:00:00Z");
@@ -237,7 +237,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void whatSomebodyWasToldIsRememberedForEachWay() throws Exception {
+    void sentNotificationsAreStoredPerChannel() throws Exception {
         try (Store store = open()) {
             assertThat(store.notifications().sent("s", "mail")).isEmpty();
             store.notifications().recordSent("s", "mail", Map.of("a", "1", "b", "2"), Instant.EPOCH);
@@ -249,7 +249,7 @@ abstract class StoreContract {
         }
     }
 
-    // ------------------------------------------------------------------ trust
+    // ------------------------------------------------------------------ integrity
 
     private void fillFour() throws StoreException {
         try (Store store = open()) {
@@ -261,7 +261,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void aChangedVerdictIsFound() throws StoreException, SQLException {
+    void modifiedStatusIsDetected() throws StoreException, SQLException {
         fillFour();
         try (Connection connection = behind();
                 Statement statement = connection.createStatement()) {
@@ -281,7 +281,7 @@ abstract class StoreContract {
                     .isEqualTo(1);
             assertThat(verified().faults())
                     .anySatisfy(fault -> assertThat(fault.where()).contains("text " + ids.getFirst()));
-            // Also when its own digest is made to fit.
+            // The change is also detected if the row's own digest is adjusted.
             Sql.update(
                     connection,
                     "UPDATE content SET digest = ? WHERE id = ?",
@@ -290,12 +290,12 @@ abstract class StoreContract {
         }
         assertThat(verified().faults()).singleElement().satisfies(fault -> {
             assertThat(fault.where()).isEqualTo("run " + SomeRuns.id(1));
-            assertThat(fault.what()).contains("not what it found");
+            assertThat(fault.what()).contains("do not match the run's digest");
         });
     }
 
     @Test
-    void aChangedMeasurementIsFound() throws StoreException, SQLException {
+    void modifiedMeasurementIsDetected() throws StoreException, SQLException {
         fillFour();
         tamper(
                 "UPDATE change SET patch = (SELECT b.patch FROM change b WHERE b.run = 2 AND b.slot <> change.slot AND b.patch IS NOT NULL ORDER BY b.slot LIMIT 1) "
@@ -304,7 +304,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void aMissingRowAndAnInsertedOneAreFound() throws StoreException, SQLException {
+    void deletedAndInsertedRowsAreDetected() throws StoreException, SQLException {
         fillFour();
         tamper("DELETE FROM change WHERE run = 1 AND slot = 7");
         assertThat(verified().faults()).isNotEmpty();
@@ -314,7 +314,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void aChangedEntryIsFound() throws StoreException, SQLException {
+    void modifiedEntryIsDetected() throws StoreException, SQLException {
         for (String column : List.of("body", "command", "series", "journal", "contents", "roster")) {
             tamperOne(
                     "UPDATE entry SET %s = %s || '1' WHERE seq = 2".formatted(column, column), "run " + SomeRuns.id(2));
@@ -344,20 +344,20 @@ abstract class StoreContract {
     }
 
     @Test
-    void aMissingEntryIsFound() throws StoreException, SQLException {
+    void missingEntryIsDetected() throws StoreException, SQLException {
         fillFour();
         tamper("DELETE FROM entry WHERE seq = 2");
         assertThat(verified().faults()).anySatisfy(fault -> {
             assertThat(fault.where()).isEqualTo("run " + SomeRuns.id(3));
-            assertThat(fault.what()).contains("an entry is missing");
+            assertThat(fault.what()).contains("1 entry is missing");
         });
-        // Also when those after it close the gap.
+        // It is also detected if the later entries are renumbered.
         tamper("UPDATE entry SET seq = seq - 1 WHERE seq = 3", "UPDATE entry SET seq = seq - 1 WHERE seq = 4");
         assertThat(verified().faults()).isNotEmpty();
     }
 
     @Test
-    void reorderedEntriesAreFound() throws StoreException, SQLException {
+    void reorderedEntriesAreDetected() throws StoreException, SQLException {
         fillFour();
         tamper(
                 "UPDATE entry SET seq = 99 WHERE seq = 2",
@@ -365,12 +365,11 @@ abstract class StoreContract {
                 "UPDATE entry SET seq = 3 WHERE seq = 99");
         assertThat(verified().faults())
                 .extracting(Verification.Fault::what)
-                .anyMatch(what -> what.contains("has moved"));
+                .anyMatch(what -> what.contains("the hash chain is broken"));
     }
 
     @Test
-    void anEndThatWasCutOffIsFoundByTheControllerThatWroteItAndByADigestNotedDown()
-            throws StoreException, SQLException {
+    void truncationIsDetectedByRecordedHeadOrGivenDigest() throws StoreException, SQLException {
         fillFour();
         String head = verified().head().orElseThrow();
         tamper("DELETE FROM entry WHERE seq = 5", "DELETE FROM change WHERE run = 5");
@@ -386,7 +385,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void journalsAreComparedWithWhatTheStoreRemembers() throws Exception {
+    void journalsAreComparedWithStoredDigests() throws Exception {
         Runs journals = new Runs(state.resolve("runs"));
         Claims claims = new Claims(Optional.of(new Claims.Journals(journals, "ops", "desk")), Optional.empty());
         try (Store store = open()) {
@@ -405,7 +404,7 @@ abstract class StoreContract {
             assertThat(store.verify(claims).faults())
                     .extracting(Verification.Fault::where)
                     .containsExactly("the journal of run " + SomeRuns.id(2), "the journal of run " + SomeRuns.id(3));
-            // Another operator's journals are not ours to miss.
+            // Another operator's journals are not reported as missing.
             assertThat(store.verify(new Claims(
                                     Optional.of(new Claims.Journals(new Runs(state.resolve("none")), "ann", "desk")),
                                     Optional.empty()))
@@ -441,7 +440,7 @@ abstract class StoreContract {
     // ------------------------------------------------------------------ retention
 
     @Test
-    void aPruningKeepsWhatLaterRunsNeedAndTheChainHolds() throws StoreException, SQLException {
+    void pruningKeepsRequiredDataAndChain() throws StoreException, SQLException {
         List<Run> runs = new ArrayList<>();
         try (Store store = open()) {
             for (int day = 0; day < 12; day++) {
@@ -468,7 +467,7 @@ abstract class StoreContract {
             Verification after = store.verify(Claims.NONE);
             assertThat(after.faults()).isEmpty();
             assertThat(after.pruned()).isEqualTo(5);
-            // And again, over what the first one left.
+            // Prune again, on top of the first pruning.
             add(store, SomeRuns.fleet(20, 6, 12));
             store.pruner().prune(new Keep.Last(1), "ann", NOW);
             add(store, SomeRuns.fleet(21, 7, 12));
@@ -481,10 +480,10 @@ abstract class StoreContract {
         assertThat(verified().faults()).isNotEmpty();
     }
 
-    // ------------------------------------------------------------------ several at once
+    // ------------------------------------------------------------------ concurrency
 
     @Test
-    void runsThatEndAtOnceAreAllStored() throws Exception {
+    void concurrentRunsAreAllStored() throws Exception {
         int writers = 4;
         List<Callable<String>> work = new ArrayList<>();
         for (int writer = 0; writer < writers; writer++) {
@@ -513,7 +512,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void whatScansLearnAtOnceIsAllRemembered() throws Exception {
+    void concurrentApiUsageUpdatesAreAllStored() throws Exception {
         List<Callable<String>> work = new ArrayList<>();
         for (int i = 1; i <= 4; i++) {
             Memory seen = uses("ann@pve", "192.0.2." + i, i);
@@ -567,7 +566,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void whatAMachineAnsweredIsKeptUntilItSaysSomethingElse() throws StoreException {
+    void cachedOutputIsKeptUntilReplacedOrExpired() throws StoreException {
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         KeptAnswer first = new KeptAnswer("q", now, "it's\tfine\n");
         KeptAnswer second = new KeptAnswer("q", now, "");
@@ -608,7 +607,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void shardsBecomeOneRunWhenTheLastIsThere() throws StoreException {
+    void shardsAreMergedWhenLastOneArrives() throws StoreException {
         Round round = new Round("fleet", "", 3);
         try (Store store = open()) {
             assertThat(store.shards().addPart(round, 3, part(3, 1), NOW)).containsExactly(1, 2);
@@ -616,7 +615,7 @@ abstract class StoreContract {
             assertThat(store.shards().join(round, StoreContract::joined, NOW)).isEmpty();
             assertThat(store.list(Filter.ALL)).isEmpty();
             assertThat(store.shards().addPart(round, 1, part(1, 2), NOW))
-                    .as("the same again, since it was killed")
+                    .as("the shard is rerun after being killed")
                     .containsExactly(2);
             assertThat(store.shards().addPart(round, 2, part(2, 1), NOW)).isEmpty();
 
@@ -626,7 +625,7 @@ abstract class StoreContract {
                     .run();
             assertThat(whole.nodes()).extracting(NodeResult::name).hasSize(12).doesNotHaveDuplicates();
             assertThat(whole.nodes())
-                    .as("what came last of a shard counts")
+                    .as("the latest result of a shard wins")
                     .containsAll(store.read(whole.id()).nodes())
                     .extracting(NodeResult::name, NodeResult::durationMillis)
                     .contains(tuple(
@@ -640,7 +639,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void shardsThatEndAtOnceMakeOneRun() throws Exception {
+    void concurrentShardsProduceOneRun() throws Exception {
         Round round = new Round("fleet", "4711", 3);
         List<Callable<Optional<Shards.Joined>>> shards = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
@@ -667,7 +666,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void whatAnotherRoundFoundIsLeftAlone() throws StoreException {
+    void shardsOfOtherRoundsAreNotMerged() throws StoreException {
         Round unnamed = new Round("fleet", "", 2);
         Instant tomorrow = NOW.plus(Duration.ofHours(24));
         try (Store store = open()) {
@@ -677,7 +676,7 @@ abstract class StoreContract {
             assertThat(store.shards().addPart(new Round("other", "", 2), 2, part(2, 1), NOW))
                     .containsExactly(1);
             assertThat(store.shards().addPart(unnamed, 2, part(2, 2), tomorrow))
-                    .as("yesterday's is no part of tonight's run")
+                    .as("yesterday's shard is not part of today's run")
                     .containsExactly(1);
             assertThat(store.shards().begin(unnamed, 2, tomorrow, known -> "first"))
                     .isEqualTo("first");
@@ -685,13 +684,13 @@ abstract class StoreContract {
                     .as("2 began again, and has not ended")
                     .containsExactly(2);
             assertThat(store.shards().begin(unnamed, 1, tomorrow, known -> "second"))
-                    .as("all go by what the first said")
+                    .as("all shards use the first shard's assignment")
                     .isEqualTo("first");
         }
     }
 
     @Test
-    void aRoundWithANameIsDividedOnceAndOneThatStayedIncompleteIsKnownToTheNext() throws StoreException {
+    void namedRoundIsDividedOnceAndIncompleteRoundIsReported() throws StoreException {
         Round monday = new Round("fleet", "monday", 3);
         Round tuesday = new Round("fleet", "tuesday", 3);
         try (Store store = open()) {
@@ -702,11 +701,11 @@ abstract class StoreContract {
             }
             assertThat(store.shards().join(monday, StoreContract::joined, NOW)).isPresent();
             assertThat(store.shards().begin(monday, 2, NOW, known -> "second"))
-                    .as("a shard that runs again takes the same hosts")
+                    .as("a restarted shard gets the same hosts")
                     .isEqualTo("first");
 
             assertThat(store.shards().unfinished(tuesday, NOW))
-                    .as("it is whole")
+                    .as("the round is complete")
                     .isEmpty();
             store.shards().begin(tuesday, 1, NOW.plusSeconds(60), known -> "");
             store.shards().addPart(tuesday, 1, part(1, 2), NOW.plusSeconds(60));
@@ -716,7 +715,7 @@ abstract class StoreContract {
                     .contains(new Unfinished(tuesday, NOW.plusSeconds(60), List.of(1)));
             store.shards().begin(unnamed, 1, later, known -> "");
             assertThat(store.shards().unfinished(unnamed, later))
-                    .as("the first shard has told it")
+                    .as("the first shard has already reported it")
                     .isEmpty();
             store.shards().addPart(unnamed, 1, part(1, 3), later);
             Instant next = later.plus(Duration.ofDays(1));
@@ -725,7 +724,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void aClockThatIsWrongTakesNothingFromOtherSeries() throws StoreException {
+    void wrongClockDoesNotExpireOtherSeries() throws StoreException {
         Round round = new Round("fleet", "", 2);
         try (Store store = open()) {
             store.shards().addPart(round, 1, part(1, 1), NOW);
@@ -735,7 +734,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void aRunThatNothingVouchesForIsToldAllTheSame() throws StoreException, IOException {
+    void runIsReturnedEvenIfHeadCannotBeRecorded() throws StoreException, IOException {
         Round round = new Round("fleet", "", 1);
         try (Store store = open()) {
             Files.createFile(state.resolve("history-heads"));
@@ -749,7 +748,7 @@ abstract class StoreContract {
     }
 
     @Test
-    void aHostThatNeverAnsweredAndADamagedTextDoNotStandInTheWay() throws StoreException, SQLException {
+    void unreachableHostAndCorruptContentDoNotBlockSharding() throws StoreException, SQLException {
         Run run = SomeRuns.fleet(1, 3, 2);
         List<NodeResult> nodes = new ArrayList<>(run.nodes());
         NodeResult silent = nodes.get(2);
@@ -788,13 +787,13 @@ abstract class StoreContract {
     }
 
     @Test
-    void aShardLearnsWhichHostsWereInOneCluster() throws StoreException {
+    void shardKnowsClusterMembershipFromHistory() throws StoreException {
         Run run = SomeRuns.fleet(1, 3, 2);
         List<String> names = run.nodes().stream().map(NodeResult::name).toList();
         try (Store store = open()) {
             store.add(run.with(run.nodes(), List.of(cluster(names.get(0), names.get(1)))), Optional.empty());
             Run next = SomeRuns.fleet(2, 3, 2);
-            // A member that is silent tonight is still one.
+            // A member that is unreachable in this run is still a member.
             store.add(next.with(next.nodes(), List.of(cluster(names.get(0)))), Optional.empty());
             store.shards().begin(new Round("fleet", "", 2), 1, NOW, known -> {
                 assertThat(known.hosts()).containsExactlyInAnyOrderElementsOf(names);
@@ -813,9 +812,9 @@ abstract class StoreContract {
 
     // ------------------------------------------------------------------ versions
 
-    /** The first tables were released without those of who used the API. */
+    /** Schema version 1 had no table for API usage. */
     @Test
-    void aStoreOfTheFirstTablesOpensWhole() throws StoreException, SQLException {
+    void versionOneStoreIsMigrated() throws StoreException, SQLException {
         Run run = SomeRuns.fleet(1, 3, 4);
         try (Store store = open()) {
             add(store, run);
@@ -838,9 +837,9 @@ abstract class StoreContract {
         }
     }
 
-    /** The third tables were released without what shards found. */
+    /** Schema version 3 had no table for shard results. */
     @Test
-    void aStoreWithoutPartsGetsThem() throws StoreException, SQLException {
+    void migrationAddsShardTable() throws StoreException, SQLException {
         Run run = SomeRuns.fleet(1, 3, 4);
         try (Store store = open()) {
             add(store, run);
@@ -859,9 +858,9 @@ abstract class StoreContract {
         }
     }
 
-    /** The fourth tables had what is dear to ask, and no other answers. */
+    /** Schema version 4 cached only the output of expensive probes. */
     @Test
-    void aStoreWithoutVisitsKeepsItsAnswers() throws StoreException, SQLException {
+    void migrationKeepsCachedOutput() throws StoreException, SQLException {
         open().close();
         try (Connection connection = behind();
                 Statement statement = connection.createStatement()) {
@@ -876,12 +875,12 @@ abstract class StoreContract {
     }
 
     @Test
-    void aStoreOfANewerHoldfastIsRefused() throws StoreException, SQLException {
+    void storeFromNewerVersionIsRejected() throws StoreException, SQLException {
         open().close();
         tamper("INSERT INTO holdfast_schema VALUES (99, 'x', 0)");
         assertThatThrownBy(this::open)
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining("newer holdfast")
-                .hasMessageContaining("update holdfast");
+                .hasMessageContaining("upgrade holdfast");
     }
 }

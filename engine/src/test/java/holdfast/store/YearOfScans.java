@@ -9,16 +9,20 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Stores a year of daily scans and says what that costs; {@code bench/history} runs it.
+ * Stores a year of daily scans and reports the time and space used; {@code bench/history} runs it.
  *
- * <p>Five checks of each node measure something else each day, half a percent of the findings change sides each week, one
- * node in 2,000 is away, all kernels change each month.
+ * <p>Five checks per node have a new measurement each day, half a percent of the findings change status each week, one
+ * node in 2,000 is unreachable, and all kernels change each month.
  */
 public final class YearOfScans {
 
     private YearOfScans() {}
 
-    /** @param args a directory or {@code jdbc:postgresql:…}, and how many days, nodes and checks */
+    /**
+     * Runs the benchmark.
+     *
+     * @param args a directory or {@code jdbc:postgresql:…}, then the number of days, nodes and checks
+     */
     public static void main(String[] args) throws StoreException, IOException {
         Path state = Path.of(args[0].startsWith("jdbc:") ? "/tmp" : args[0]);
         StoreAddress address = StoreAddress.of(args[0].startsWith("jdbc:") ? args[0] : args[0] + "/history.db");
@@ -43,7 +47,7 @@ public final class YearOfScans {
             Run last = store.read(SomeRuns.id(days - 1));
             out.printf(Locale.ROOT, "read the last run: %.2f s%n", (System.nanoTime() - start) / 1e9);
             if (!last.equals(SomeRuns.fleet(days - 1, nodes, checks))) {
-                throw new IllegalStateException("what was read is not what was stored");
+                throw new IllegalStateException("the run that was read differs from the stored run");
             }
             start = System.nanoTime();
             store.read(SomeRuns.id(days / 2));
@@ -63,7 +67,7 @@ public final class YearOfScans {
         }
         for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
             if (line.startsWith("VmHWM")) {
-                out.println("peak memory, the runs' making included: " + line.replaceAll("\\s+", " "));
+                out.println("peak memory, including run generation: " + line.replaceAll("\\s+", " "));
             }
         }
     }

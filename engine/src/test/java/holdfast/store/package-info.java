@@ -1,4 +1,4 @@
-/** The history, on both databases. */
+/** Tests of the history on both databases. */
 @NullMarked
 package holdfast.store;
 

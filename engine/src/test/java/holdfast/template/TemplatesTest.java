@@ -39,7 +39,7 @@ final class TemplatesTest {
 
     private static final String NAME = "area/file.conf";
 
-    /** All that a model may hold. */
+    /** A model with every supported type. */
     record Model(int number, long large, boolean truth, RootLogin choice, Cidr network, List<HostName> hosts) {}
 
     private static final Model MODEL = new Model(
@@ -56,7 +56,7 @@ final class TemplatesTest {
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
-    /** A class path with this one template. */
+    /** Returns a class loader with only this template. */
     private static ClassLoader holding(String source) {
         return new ClassLoader(null) {
             @Override
@@ -82,7 +82,7 @@ final class TemplatesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tr-TR", "ar-EG-u-nu-arab", "de-DE", "fa-IR", "th-TH-u-nu-thai"})
-    void numbersAndBooleansKnowNoLocale(String tag) {
+    void numbersAndBooleansIgnoreLocale(String tag) {
         Locale before = Locale.getDefault();
         try {
             Locale.setDefault(Locale.forLanguageTag(tag));
@@ -94,7 +94,7 @@ final class TemplatesTest {
     }
 
     @Test
-    void listsAndConditionsAreAllThereIs() {
+    void listsAndConditionsAreRendered() {
         String source = """
                 <#-- why -->
                 # x
@@ -109,20 +109,20 @@ final class TemplatesTest {
         assertThat(rendered(source, MODEL)).isEqualTo("# x\na,b\n");
     }
 
-    /** A text that nobody validated. */
+    /** An unvalidated string. */
     record OfText(String text) {}
 
-    /** The same, hidden in a list. */
+    /** The same, nested in a list. */
     record OfTexts(List<Object> texts) {}
 
-    /** An enumeration without a label. */
+    /** An enum without a label. */
     record OfEnum(Locale.Category category) {}
 
-    /** A type that says it is printable and is not. */
+    /** A type that claims to be printable but is not. */
     record Liar(Printable text) {}
 
     @Test
-    void aValueThatCouldBeAnythingIsRefused() {
+    void unvalidatedValueIsRejected() {
         for (Record model : List.of(
                 new OfText("a"),
                 new OfTexts(List.of("a")),
@@ -143,7 +143,7 @@ final class TemplatesTest {
     }
 
     @Test
-    void theVariablesAreToldWithTheirTypes() {
+    void variablesAreListedWithTypes() {
         assertThat(KNOWN.getFirst().variables())
                 .containsExactly(
                         new Snippet.Variable("number", "integer"),
@@ -154,9 +154,9 @@ final class TemplatesTest {
                         new Snippet.Variable("hosts", "list of host name"));
     }
 
-    // ------------------------------------------------------------------ nothing but the one line
+    // ------------------------------------------------------------------ injection
 
-    /** What may be offered as a name or a network. */
+    /** A model with a name or network from untrusted input. */
     record Offered(Printable value) {}
 
     private static Gen<String> awkward() {
@@ -172,7 +172,7 @@ final class TemplatesTest {
     }
 
     @Test
-    void anythingOfferedIsRefusedOrExactlyOneWord() {
+    void anyInputIsRejectedOrExactlyOneWord() {
         Property.tries(3000).forAll(awkward(), offered -> {
             onlyOneWord(offered, () -> new HostName(offered));
             onlyOneWord(offered, () -> new UserName(offered));
@@ -208,16 +208,16 @@ final class TemplatesTest {
         "2001:db8::/32, 2001:db8::/32",
         "1:2:3:4:5:6:7:0, 1:2:3:4:5:6:7:0"
     })
-    void networksAreWrittenShort(String read, String written) {
+    void networksAreWrittenInShortForm(String read, String written) {
         Cidr cidr = Cidr.parse(read).orElseThrow();
         assertThat(cidr.text()).isEqualTo(written);
         assertThat(Cidr.parse(written)).contains(cidr);
     }
 
-    // ------------------------------------------------------------------ what a template may not do
+    // ------------------------------------------------------------------ forbidden syntax
 
     @Test
-    void aMissingValueNamesTemplateLineAndVariable() {
+    void missingValueErrorNamesTemplateLineAndVariable() {
         assertThatThrownBy(() -> rendered("one\n\nthree ${peers}\n", MODEL))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContainingAll("template area/file.conf.ftl, line 3", "peers");
@@ -277,7 +277,7 @@ final class TemplatesTest {
                 "<#if choice?matches(\"a\")>x</#if>",
                 "<#if !truth!false>x</#if>"
             })
-    void everythingElseIsRefusedInOursAndInTheUsers(String source) throws IOException {
+    void otherSyntaxIsRejectedInBuiltInAndCustomTemplates(String source) throws IOException {
         assertThatThrownBy(() -> rendered("fine\n" + source, MODEL))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("template area/file.conf.ftl, line 2");
@@ -290,14 +290,14 @@ final class TemplatesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"../../etc/passwd", "/etc/passwd", "a/../b/c", "x", "", "a/b/../../c"})
-    void aNameThatLeavesTheRootIsNoTemplate(String name) {
+    void nameOutsideTemplateRootIsRejected(String name) {
         Templates templates = new Templates(TemplatesTest.class.getClassLoader());
         assertThatThrownBy(() -> templates.render(name, MODEL)).isInstanceOf(IllegalStateException.class);
     }
 
-    /** Our reader and FreeMarker's may not see different templates in the same text. */
+    /** The strict parser and FreeMarker must never interpret the same text differently. */
     @Test
-    void whatIsLetPassHoldsNothingElse() {
+    void acceptedTemplateContainsOnlyAllowedElements() {
         Property.tries(5000).forAll(pieces(), source -> {
             if (!Strict.read(source).mistakes().isEmpty()) {
                 return;
@@ -322,7 +322,7 @@ final class TemplatesTest {
         });
     }
 
-    @SuppressWarnings("deprecation") // there is no other way to look into a template
+    @SuppressWarnings("deprecation") // FreeMarker has no other API for inspecting a template
     private static Set<String> kinds(Template template) {
         Set<String> kinds = new HashSet<>();
         Deque<TreeNode> waiting = new ArrayDeque<>();
@@ -379,10 +379,10 @@ final class TemplatesTest {
                 .joined(0, 12);
     }
 
-    // ------------------------------------------------------------------ the user's own
+    // ------------------------------------------------------------------ custom templates
 
     @Test
-    void theUsersTemplateReplacesOurs() throws IOException {
+    void customTemplateReplacesBuiltIn() throws IOException {
         Templates own = replacing("mine ${number}\n");
         own.verify(KNOWN);
         assertThat(own.render(NAME, MODEL)).isEqualTo("mine 1234567\n");
@@ -396,13 +396,13 @@ final class TemplatesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "ok ${numbr} | 1:6: there is no variable \"numbr\"; did you mean \"number\"?",
-                "<#list hosts as host>${host}</#list>${host} | 1:39: there is no variable \"host\"",
+                "ok ${numbr} | 1:6: undefined variable \"numbr\"; did you mean \"number\"?",
+                "<#list hosts as host>${host}</#list>${host} | 1:39: undefined variable \"host\"",
                 "<#if truth>x | 1:",
-                "${number | 1:1: only ${variable} is understood",
+                "${number | 1:1: only the ${variable} syntax is supported",
                 "<#if truth &&>x</#if> | 1:"
             })
-    void aMistakeInItIsToldWithItsPlace(String source, String message) throws IOException {
+    void errorInCustomTemplateIsReportedWithLocation(String source, String message) throws IOException {
         Templates own = replacing(source);
         assertThatThrownBy(() -> own.verify(KNOWN))
                 .isInstanceOf(ProblemsException.class)
@@ -410,7 +410,7 @@ final class TemplatesTest {
     }
 
     @Test
-    void aFileThatReplacesNothingIsToldWithTheNearestName() throws IOException {
+    void unmatchedFileIsReportedWithClosestName() throws IOException {
         Files.createDirectories(directory.resolve("area"));
         for (String file : List.of("area/fiel.conf.ftl", "area/file.conf", "area/.file.swp", "area/file.conf.ftl~")) {
             Files.writeString(directory.resolve(file), "x");
@@ -422,7 +422,9 @@ final class TemplatesTest {
                         problems -> assertThat(problems.problems())
                                 .hasSize(2)
                                 .allSatisfy(one -> assertThat(one.message())
-                                        .contains("replaces no template", "did you mean \"area/file.conf.ftl\"?")));
+                                        .contains(
+                                                "does not match any built-in template",
+                                                "did you mean \"area/file.conf.ftl\"?")));
     }
 
     private void refused(String why) {
@@ -432,26 +434,26 @@ final class TemplatesTest {
     }
 
     @Test
-    void aLinkThatLeavesTheDirectoryIsRefused() throws IOException {
+    void symlinkOutsideDirectoryIsRejected() throws IOException {
         Files.createSymbolicLink(directory.resolve("x.ftl"), Path.of("/etc/hostname"));
-        refused("leaves the directory");
+        refused("points outside the template directory");
     }
 
     @Test
-    void aHugeOrBinaryFileIsRefused() throws IOException {
+    void oversizedOrBinaryFileIsRejected() throws IOException {
         Files.write(directory.resolve("x.ftl"), new byte[(64 << 10) + 1]);
-        refused("larger than 64 KiB");
+        refused("size limit of 64 KiB");
         Files.write(directory.resolve("x.ftl"), new byte[] {(byte) 0xff});
         refused("not UTF-8");
     }
 
     @Test
-    void whatAnEditorAddsReachesNoNode() throws IOException {
+    void byteOrderMarkAndCarriageReturnsAreStripped() throws IOException {
         assertThat(replacing("\uFEFFmine ${number}\r\n").render(NAME, MODEL)).isEqualTo("mine 1234567\n");
     }
 
     @Test
-    void aDirectoryThatIsNoneIsRefused() {
+    void missingDirectoryIsRejected() {
         assertThatThrownBy(() -> new Templates(holding("x"), Optional.of(directory.resolve("none"))))
                 .isInstanceOf(ProblemsException.class)
                 .hasMessageContaining("not a directory");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What can be copied out of a sentence, and what looks like it. */
+/** Which part of an advice line is a command that can be copied, and which only looks like one. */
 final class AdviceTest {
 
     @ParameterizedTest
@@ -26,7 +26,7 @@ final class AdviceTest {
                 "name it: pveum user modify a --comment 'runs on ci and it' § name it § pveum user modify a --comment 'runs on ci and it'",
                 "an open quote: cat 'a § an open quote: cat 'a § ``",
             })
-    void aCommandStandsBehindAColonOrAlone(String step, String say, String copy) {
+    void commandFollowsColonOrIsEntireLine(String step, String say, String copy) {
         Advice advice = Advice.of(step);
         assertThat(advice.say()).isEqualTo(say);
         assertThat(advice.copy()).isEqualTo(copy);

@@ -17,7 +17,7 @@ final class BackupTargetTest {
         "nas:/copies, true",
         "ops@192.0.2.7:/c, true"
     })
-    void aDirectoryIsHereOrOnAnotherMachine(String text, boolean remote) {
+    void targetIsLocalOrRemoteDirectory(String text, boolean remote) {
         assertThat(BackupTarget.parse(text))
                 .get()
                 .extracting(BackupTarget::isRemote)
@@ -45,7 +45,7 @@ final class BackupTargetTest {
                 "a@b@c:/srv",
                 "/mnt/a:/srv"
             })
-    void whatAShellOrSystemdCouldReadOtherwiseIsNone(String text) {
+    void targetUnsafeForShellOrSystemdIsRejected(String text) {
         assertThat(BackupTarget.parse(text)).isEmpty();
         assertThatThrownBy(() -> new BackupTarget(text)).isInstanceOf(IllegalArgumentException.class);
     }

@@ -32,14 +32,14 @@ final class CidrTest {
         "::/0, 192.0.2.1, false",
         "2001:db8::/32, 2001:db8:1::/48, true",
     })
-    void aNetworkCoversWhatLiesInIt(String wide, String narrow, boolean covers) {
+    void networkCoversItsSubnets(String wide, String narrow, boolean covers) {
         assertThat(cidr(wide).covers(cidr(narrow))).isEqualTo(covers);
         assertThat(cidr(wide).overlaps(cidr(narrow)))
                 .isEqualTo(covers || cidr(narrow).covers(cidr(wide)));
     }
 
     @Test
-    void aRangeIsTheFewestNetworks() {
+    void rangeIsSplitIntoFewestNetworks() {
         assertThat(Cidr.range("10.0.0.5", "10.0.0.9").orElseThrow())
                 .extracting(Cidr::shortest)
                 .containsExactly("10.0.0.5", "10.0.0.6/31", "10.0.0.8/31");
@@ -48,15 +48,15 @@ final class CidrTest {
     }
 
     @Test
-    void twoEndsThatDoNotFitAreNoRange() {
+    void mismatchedRangeEndsAreRejected() {
         assertThat(Cidr.range("10.0.0.9", "10.0.0.5")).isEmpty();
         assertThat(Cidr.range("10.0.0.9", "::1")).isEmpty();
         assertThat(Cidr.range("10.0.0.9", "host")).isEmpty();
     }
 
-    /** In a process of its own, whose name service knows what looks like an address and is none. */
+    /** Runs in a separate process whose hosts file resolves names that look like addresses. */
     @Test
-    void whatIsNoAddressIsNotLookedUpAsAName(@TempDir Path directory) throws IOException {
+    void invalidAddressIsNotResolvedAsName(@TempDir Path directory) throws IOException {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 999.1.1.1 1.2.3.256 .a:b\n");
         assertThat(OwnJvm.run(
                         "-Djdk.net.hosts.file=" + hosts, Asking.class, "999.1.1.1", "1.2.3.256", ".a:b", "192.0.2.1"))
@@ -78,12 +78,12 @@ final class CidrTest {
         "1.2.3.a, none",
         "'', none",
     })
-    void anIpv4AddressIsFourDecimalOctets(String text, String meant) {
+    void ipv4AddressIsFourDecimalOctets(String text, String meant) {
         assertThat(Cidr.address(text).map(InetAddress::getHostAddress).orElse("none"))
                 .isEqualTo(meant);
     }
 
-    /** Prints what it takes its arguments for. */
+    /** Prints how each argument is parsed. */
     static final class Asking {
         public static void main(String[] texts) {
             for (String text : texts) {
@@ -94,7 +94,7 @@ final class CidrTest {
     }
 
     @Test
-    void aRangeHoldsItsAddressesAndNoOthers() {
+    void rangeContainsExactlyItsAddresses() {
         Property.tries(200)
                 .forAll(Gen.ints(0, 65_535), Gen.ints(0, 65_535), Gen.ints(0, 65_535), (one, other, asked) -> {
                     List<Cidr> range = Cidr.range(address(Math.min(one, other)), address(Math.max(one, other)))
@@ -118,7 +118,7 @@ final class CidrTest {
         "2001:db8:0:1:1:1:1:1, 2001:db8:0:1:1:1:1:1",
         "0:0:0:0:0:0:0:0/0, ::/0",
     })
-    void itIsShownAsPeopleWriteIt(String written, String shown) {
+    void networkIsShownInShortestForm(String written, String shown) {
         assertThat(cidr(written).shortest()).isEqualTo(shown);
         assertThat(Cidr.parse(shown)).contains(cidr(written));
     }

@@ -20,19 +20,19 @@ final class CleanTest {
     }
 
     @Test
-    void escapesOfTheTerminalBecomeVisible() {
+    void terminalEscapesBecomeVisible() {
         assertThat(Clean.line("\033[31mred\033]0;title\007\r\n")).isEqualTo("\\x1b[31mred\\x1b]0;title\\x07\\x0d\\x0a");
         assertThat(Clean.line("\u009b31m\u202eback\u200b")).isEqualTo("\\x9b31m\\u{202e}back\\u{200b}");
         assertThat(Clean.line("\ud800")).isEqualTo("\\u{d800}");
     }
 
     @Test
-    void plainTextOfAnyLanguageStays() {
+    void plainTextInAnyLanguageIsUnchanged() {
         assertThat(Clean.line("Zürich 東京 – 100 % ✓ 😀")).isEqualTo("Zürich 東京 – 100 % ✓ 😀");
     }
 
     @Test
-    void joinersStayWhereTheyBelongToTheSpelling() {
+    void joinersAreKeptWhereSpellingRequiresThem() {
         String spelled = "می\u200cشود क्\u200dष 👨\u200d🔧 ❤\ufe0f\u200d🔥";
         assertThat(Clean.line(spelled)).isEqualTo(spelled);
         assertThat(Clean.line("pve\u200c1 \u200dа\u200cb\u200d"))
@@ -41,12 +41,12 @@ final class CleanTest {
     }
 
     @Test
-    void aBlockKeepsItsLines() {
+    void blockKeepsLineBreaks() {
         assertThat(Clean.block("a\n\tb\r\n")).isEqualTo("a\n\tb\\x0d\n");
     }
 
     @Test
-    void aCutIsMarkedAndNeverWithinACharacter() {
+    void truncationIsMarkedAndNeverSplitsCharacter() {
         assertThat(Clean.line("abcdef", 4)).isEqualTo("abc…");
         assertThat(Clean.line("abcd", 4)).isEqualTo("abcd");
         assertThat(Clean.line("ab😀😀", 4)).isEqualTo("ab…");
@@ -68,7 +68,7 @@ final class CleanTest {
     }
 
     @Test
-    void aLimitHolds() {
+    void lengthLimitIsEnforced() {
         Property.tries(1000).forAll(Gen.text(), Gen.ints(1, 60), (text, limit) -> {
             String line = Clean.line(text, limit);
             assertThat(line.length()).isLessThanOrEqualTo(limit);
@@ -79,7 +79,7 @@ final class CleanTest {
     }
 
     @Test
-    void cleaningTwiceIsCleaningOnce() {
+    void cleaningIsIdempotent() {
         Property.tries(1000).forAll(Gen.text(), text -> {
             assertThat(Clean.line(Clean.line(text))).isEqualTo(Clean.line(text));
         });

@@ -12,7 +12,7 @@ final class GlobTest {
     private static final String TWO_CHARS = Character.toString(0x1f511);
 
     @Test
-    void globsMatchAsARegularExpressionWould() {
+    void globMatchesLikeEquivalentRegex() {
         Gen<String> globs = Gen.of("a", ".", TWO_CHARS, "*", "?").joined(0, 7);
         Gen<String> names = Gen.of("a", ".", TWO_CHARS, "*").joined(0, 7);
         Property.tries(5000).forAll(globs, names, (glob, name) -> {
@@ -23,7 +23,7 @@ final class GlobTest {
 
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void manyStarsComeToAnEnd() {
+    void manyWildcardsTerminate() {
         assertThat(Glob.matches("*".repeat(2000) + "x", "203.0.113.77")).isFalse();
     }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class PackageVersionTest {
 
-    /** What "dpkg --compare-versions" says of them. */
+    /** The expected order comes from "dpkg --compare-versions". */
     @ParameterizedTest
     @CsvSource({
         "6.8.12-9-pve, 6.8.12-11-pve",
@@ -20,14 +20,14 @@ final class PackageVersionTest {
         "1.0a, 1.0+b",
         "8.4.9, 8.4.21"
     })
-    void theOlderOneComesFirst(String older, String newer) {
+    void olderVersionSortsFirst(String older, String newer) {
         assertThat(PackageVersion.ORDER.compare(older, newer)).isNegative();
         assertThat(PackageVersion.ORDER.compare(newer, older)).isPositive();
     }
 
     @ParameterizedTest
     @CsvSource({"1.0-1, 1.0-1", "1.00, 1.0", "0:1.0, 1.0"})
-    void equalOnesAreEqual(String one, String other) {
+    void equivalentVersionsAreEqual(String one, String other) {
         assertThat(PackageVersion.ORDER.compare(one, other)).isZero();
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class PluralTest {
 
     @Test
-    void onlyOneTakesTheSingular() {
+    void onlyOneIsSingular() {
         assertThat(Plural.count(0, "node")).isEqualTo("0 nodes");
         assertThat(Plural.count(1, "node")).isEqualTo("1 node");
         assertThat(Plural.count(2, "entry", "entries")).isEqualTo("2 entries");
@@ -16,7 +16,7 @@ final class PluralTest {
     }
 
     @Test
-    void listNamesTheNumberOfOmittedItems() {
+    void listCountsOmittedItems() {
         assertThat(Plural.list(List.of(), 2)).isEmpty();
         assertThat(Plural.list(List.of("a", "b"), 2)).isEqualTo("a, b");
         assertThat(Plural.list(List.of("a", "b", "c"), 2)).isEqualTo("a, b and 1 more");

@@ -11,7 +11,7 @@ final class RecipientTest {
     private static final String AGE = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
 
     @Test
-    void publicKeysOfAgeAndGpgAreTaken() {
+    void ageAndGpgPublicKeysAreAccepted() {
         assertThat(Recipient.parse(AGE)).get().extracting(Recipient::isOfAge).isEqualTo(true);
         assertThat(Recipient.parse("EA73E63AEA41A59CAC3A0903811EE982580015D5"))
                 .get()
@@ -29,7 +29,7 @@ final class RecipientTest {
                 AGE + " -o /etc/passwd",
                 AGE + "\n"
             })
-    void aPrivateKeyAndWhatCouldBeSomebodyElsesAreNot(String text) {
+    void privateKeysAndAmbiguousIdsAreRejected(String text) {
         assertThat(Recipient.parse(text)).isEmpty();
     }
 }

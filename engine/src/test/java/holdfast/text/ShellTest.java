@@ -30,7 +30,7 @@ final class ShellTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "'", "''", "a'b", "\\", "$(id)", "`id`", "\n", "-n", "%s", "*", "~", "!", "é\u202e"})
-    void aShellTakesItLiterally(String value) throws IOException, InterruptedException {
+    void quotedValueIsLiteral(String value) throws IOException, InterruptedException {
         assertThat(echoed(value)).isEqualTo(value);
     }
 
@@ -41,7 +41,7 @@ final class ShellTest {
     }
 
     @Test
-    void aShellTakesAnythingLiterally() {
+    void anyQuotedValueIsLiteral() {
         Property.tries(150).forAll(awkward(), value -> {
             assertThat(echoed(value)).isEqualTo(value);
         });
@@ -53,7 +53,7 @@ final class ShellTest {
     }
 
     @Test
-    void aWordCanBeOfLatin1() {
+    void latin1ValueRoundTrips() {
         Property.tries(100).forAll(latin1(), value -> {
             assertThat(echoed(Shell.quoteLatin1(value), StandardCharsets.ISO_8859_1))
                     .isEqualTo(value);
@@ -61,7 +61,7 @@ final class ShellTest {
     }
 
     @Test
-    void whatNoScreenShowsIsMadeByTheShell() throws IOException, InterruptedException {
+    void invisibleCharactersAreGeneratedByShell() throws IOException, InterruptedException {
         String name = "stra\u00c3\u009f, \u00c3\u00a0, \u00c3\u00ad, \u00c3\u00b8";
         String word = "'" + Shell.visible(name) + "'";
         assertThat(word).isEqualTo(Clean.line(word)).contains("\u00c3\u00b8");
@@ -69,13 +69,13 @@ final class ShellTest {
     }
 
     @Test
-    void whatLatin1LacksStaysInUtf8() throws IOException, InterruptedException {
+    void nonLatin1ValueStaysUtf8() throws IOException, InterruptedException {
         assertThat(echoed(Shell.quoteLatin1("\u0142\u00fc"), StandardCharsets.UTF_8))
                 .isEqualTo("\u0142\u00fc");
     }
 
     @Test
-    void severalWordsStayApart() throws IOException, InterruptedException {
+    void multipleWordsStaySeparate() throws IOException, InterruptedException {
         List<String> values = List.of("a b", "'", "$x");
         Process process = new ProcessBuilder(
                         "/bin/sh",
@@ -89,7 +89,7 @@ final class ShellTest {
     }
 
     @Test
-    void nulIsRefused() {
+    void nulIsRejected() {
         assertThatThrownBy(() -> Shell.quote("a\0b")).isInstanceOf(IllegalArgumentException.class);
     }
 }

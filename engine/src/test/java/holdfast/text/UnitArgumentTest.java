@@ -7,7 +7,7 @@ import holdfast.testkit.Property;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Whatever an argument holds, systemd makes that one argument of it. */
+/** systemd parses any quoted value back into exactly that one argument. */
 final class UnitArgumentTest {
 
     private static Gen<String> arguments() {
@@ -17,14 +17,14 @@ final class UnitArgumentTest {
     }
 
     @Test
-    void isReadBackAsItWas() {
+    void argumentRoundTrips() {
         Property.tries(1000).forAll(arguments(), value -> {
             assertThat(read(new UnitArgument(value).text())).isEqualTo(value);
         });
     }
 
     @Test
-    void onlyACredentialsSpecifierIsExpanded() {
+    void onlyCredentialSpecifierIsExpanded() {
         Property.tries(1000).forAll(arguments(), value -> {
             String text = new UnitArgument(value, Optional.of("ssh-key")).text();
             assertThat(read(text)).isEqualTo(value + "/run/credentials/x/ssh-key");
@@ -32,8 +32,8 @@ final class UnitArgumentTest {
     }
 
     /**
-     * As systemd.service(5) and systemd.unit(5) say: quotes and backslashes, then specifiers, then variables, each in one
-     * pass.
+     * Parses as described in systemd.service(5) and systemd.unit(5): quotes and backslashes, then specifiers, then
+     * variables, each in one pass.
      */
     private static String read(String text) {
         StringBuilder unquoted = new StringBuilder();

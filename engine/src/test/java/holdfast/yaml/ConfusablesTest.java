@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What was copied from a web page says so, instead of being taken for something else. */
+/** Look-alike characters copied from a web page are reported instead of being misinterpreted. */
 final class ConfusablesTest {
 
     private final Problems problems = new Problems();
@@ -29,9 +29,9 @@ final class ConfusablesTest {
                 "`a: 1\\nb_: 2` | `f:2:2: a no-break space after the name`",
                 "`a: {b:_1}` | `f:1:7: a no-break space after the colon`",
                 "`a:\\n  - b:_1` | `f:2:7: a no-break space after the colon`",
-                "`a: “b: c”` | `f:1:4: the quote “ does not start a string: use \" or '`",
+                "`a: “b: c”` | `f:1:4: the typographic quote “ does not start a string: use \" or '`",
             })
-    void whatOnlyLooksLikeASpaceOrAQuoteIsNamed(String text, String message) {
+    void lookAlikeSpaceOrQuoteIsReported(String text, String message) {
         assertThat(Yaml.read("f", text.replace("\\n", "\n").replace('_', '\u00a0'), problems))
                 .isEmpty();
         assertThat(told()).startsWith(message);
@@ -49,7 +49,7 @@ final class ConfusablesTest {
                 "`a: \"b:_c\"` | `b:_c`",
                 "`a: “b”` | “b”",
             })
-    void inAValueTheyAreOrdinaryText(String text, String value) {
+    void lookAlikesInValueAreOrdinaryText(String text, String value) {
         Value.Mapping map = (Value.Mapping)
                 Yaml.read("f", text.replace('_', '\u00a0'), problems).orElseThrow(() -> new AssertionError(told()));
         assertThat(((Value.Scalar) map.get("a").orElseThrow()).text()).isEqualTo(value.replace('_', '\u00a0'));
@@ -67,7 +67,7 @@ final class ConfusablesTest {
                 "`a =_1` | 3 | after the =",
                 "`[pve]_` | 5 | after the name",
             })
-    void anIniFileIsToldAsWell(String line, int column, String message) {
+    void lookAlikesInIniFileAreReported(String line, int column, String message) {
         assertThat(Confusables.inIni(line.replace('_', '\u00a0')))
                 .hasValueSatisfying(found -> assertThat(found.column()).isEqualTo(column))
                 .hasValueSatisfying(found -> assertThat(found.message()).contains("no-break space", message));
@@ -77,7 +77,7 @@ final class ConfusablesTest {
     @CsvSource(
             quoteCharacter = '`',
             value = {"a=Achtung:_heiß", "`pve1 a=\"x_b=1\"`", "`pve1 a=b # c_d=e`"})
-    void anIniValueMayHoldThem(String line) {
+    void iniValueCanContainLookAlikes(String line) {
         assertThat(Confusables.inIni(line.replace('_', '\u00a0'))).isEmpty();
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Text is the same however an editor saved it, and what cannot be read is told with its line and its cause. */
+/** Text is decoded the same however an editor saved it, and decoding errors are reported with line and cause. */
 final class TextFileTest {
 
     private static final String TEXT = "all:\n  note: München 🔧\n";
@@ -28,7 +28,7 @@ final class TextFileTest {
     }
 
     @Test
-    void marksAndLineEndsAreNoPartOfTheText() {
+    void byteOrderMarksAndLineEndingsAreNormalized() {
         assertThat(decode(TEXT.getBytes(UTF_8))).contains(TEXT);
         assertThat(decode(("\uFEFF" + TEXT).getBytes(UTF_8))).contains(TEXT);
         assertThat(decode(TEXT.getBytes(UTF_16))).contains(TEXT);
@@ -40,21 +40,20 @@ final class TextFileTest {
     }
 
     @Test
-    void anotherEncodingIsToldWhereItBegins() {
+    void otherEncodingIsReportedAtFirstInvalidByte() {
         assertThat(decode("a:\r\n  b: Jörg\r\n".getBytes(ISO_8859_1))).isEmpty();
         assertThat(told())
-                .isEqualTo("f:2:7: not UTF-8: the byte f6 begins no character (Latin-1 or Windows-1252?); save it as"
-                        + " UTF-8");
+                .isEqualTo("f:2:7: invalid UTF-8 at byte value f6 (Latin-1 or Windows-1252?); save the file as UTF-8");
     }
 
     @Test
-    void aCutCharacterAtTheEndIsTold() {
+    void truncatedFinalCharacterIsReported() {
         assertThat(decode(new byte[] {'a', (byte) 0xc3})).isEmpty();
-        assertThat(told()).startsWith("f:1:2: not UTF-8: the byte c3");
+        assertThat(told()).startsWith("f:1:2: invalid UTF-8 at byte value c3");
     }
 
     @Test
-    void utf16WithoutItsMarkIsNamed() {
+    void utf16WithoutByteOrderMarkIsReported() {
         assertThat(decode("a: 1\n".getBytes(UTF_16LE))).isEmpty();
         assertThat(told())
                 .isEqualTo(

@@ -21,11 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Reading YAML is bounded, says where each value stands, and never throws. */
+/** YAML parsing is bounded, records the location of each value, and never throws. */
 final class YamlTest {
 
     @Test
-    void everyValueKnowsItsPlace() {
+    void everyValueHasLocation() {
         Mapping map = (Mapping) read("a: 1\nb:\n  c: yes\n");
 
         assertThat(map.get("a")).contains(new Scalar(new Where("f", 1, 4), "1", Kind.INT));
@@ -34,7 +34,7 @@ final class YamlTest {
     }
 
     @Test
-    void mergeKeysAreFollowedAndTheMapsOwnKeysWin() {
+    void mergeKeysAreAppliedAndOwnKeysWin() {
         Mapping map = (Mapping) read("base: &b {x: 1, y: 2}\nmore:\n  <<: *b\n  y: 3\n");
 
         Mapping more = (Mapping) map.get("more").orElseThrow();
@@ -50,22 +50,22 @@ final class YamlTest {
                 "`a:\\n\\tb: 1` | `f:2:1: tabs are not allowed here: YAML requires spaces`",
                 "`a: 1\\na: 2` | `f:2:1: the key \"a\" is listed twice: first on line 1`",
                 "`a: b: c` | `f:1:5: unexpected second \": \" on this line: quote the value, or start a new line`",
-                "`a: !!python/object:os.system x` | `f:1:4: the tag !!python/object:os.system is not read: remove it`",
-                "`a: !!javax.script.ScriptEngineManager [1]` | `f:1:4: the tag !!javax.script.ScriptEngineManager is not read: remove it`",
+                "`a: !!python/object:os.system x` | `f:1:4: the tag !!python/object:os.system is not supported: remove it`",
+                "`a: !!javax.script.ScriptEngineManager [1]` | `f:1:4: the tag !!javax.script.ScriptEngineManager is not supported: remove it`",
                 "`--- 1\\n--- 2` | `f:2:1: only one YAML document is allowed: remove the \"---\" that starts a second one`",
                 "`&a [*a]` | `f:1:1: recursive aliases are not allowed`",
                 "`a: *nobody` | `f:1:4: undefined alias nobody`",
                 "`? [1]\\n: 2` | `f:1:3: a key must be plain text, not a list or map`",
-                "`<<: 1` | `f:1:5: \"<<\" merges maps, but this is a whole number`",
-                "`a: \\0` | `f:1:4: the character U+0000 cannot stand in YAML`",
+                "`<<: 1` | `f:1:5: \"<<\" can only merge maps, but this is an integer`",
+                "`a: \\0` | `f:1:4: the character U+0000 is not allowed in YAML`",
             })
-    void aMistakeHasOneClearMessage(String yaml, String message) {
+    void syntaxErrorHasOneClearMessage(String yaml, String message) {
         assertThat(problems(yaml.replace("\\n", "\n").replace("\\t", "\t").replace("\\0", "\0")))
                 .isEqualTo(message);
     }
 
     @Test
-    void anAliasBombIsRefusedWithOneMessage() {
+    void aliasBombIsRejectedWithOneMessage() {
         StringBuilder bomb = new StringBuilder("a0: &a0 [x,x,x,x,x,x,x,x,x]\n");
         for (int i = 1; i < 12; i++) {
             bomb.append("a%d: &a%d [%s]\n"
@@ -78,7 +78,8 @@ final class YamlTest {
         }
 
         assertThat(problems(bomb.toString()))
-                .isEqualTo("f: the aliases of this document unfold to more than 200000 values: write the values out");
+                .isEqualTo(
+                        "f: the aliases in this document expand to more than 200000 values: replace them with explicit values");
     }
 
     @Test
@@ -88,11 +89,11 @@ final class YamlTest {
     }
 
     @Test
-    void aFileIsReadUpToTheLimitAndOnlyIfItIsText(@TempDir Path dir) throws Exception {
+    void onlyTextFilesWithinLimitAreRead(@TempDir Path dir) throws Exception {
         Path large = Files.writeString(dir.resolve("large"), "#".repeat(Yaml.MAX_LENGTH + 1));
         Path binary = Files.write(dir.resolve("binary"), new byte[] {(byte) 0xff, (byte) 0xfe, 0});
 
-        assertThat(file(large)).endsWith("large: larger than 1048576 bytes: split it");
+        assertThat(file(large)).endsWith("large: larger than 1048576 bytes: split the file");
         assertThat(file(binary)).endsWith("binary:1:1: invalid UTF-16, or a binary file; save the file as UTF-8");
         assertThat(file(dir.resolve("missing"))).endsWith("missing: no such file");
         assertThat(file(dir)).endsWith(": not a regular file");
@@ -100,7 +101,7 @@ final class YamlTest {
     }
 
     @Test
-    void ansiblesTagsAreKeptAsText() {
+    void ansibleTagsAreKeptAsText() {
         Mapping map = (Mapping) read("a: !vault |\n  $ANSIBLE_VAULT;1.1\nb: !unsafe '{{ x }}'\n");
 
         assertThat(map.get("a").orElseThrow().what()).isEqualTo("an encrypted value (!vault)");
@@ -108,7 +109,7 @@ final class YamlTest {
     }
 
     @Test
-    void jsonHasPlacesAndMistakesToo() {
+    void jsonHasLocationsAndErrors() {
         Problems problems = new Problems();
 
         assertThat(Json.read("j", "{\"a\": [1, true, null, \"x\"]}", problems)).hasValueSatisfying(value -> {
@@ -124,7 +125,7 @@ final class YamlTest {
     }
 
     @Test
-    void nothingThatIsReadThrows() {
+    void arbitraryTextNeverThrows() {
         Property.tries(2000).forAll(yamlish(), text -> {
             Problems problems = new Problems();
             assertThatCode(() -> {

@@ -15,18 +15,18 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What is written is read as the same, whatever hostile text is in it. */
+/** Written YAML is read back unchanged, even with malicious text. */
 final class YamlWriterTest {
 
     @Test
-    void whatIsWrittenIsReadAsTheSame() {
+    void documentRoundTrips() {
         Property.tries(200).forAll(documents(), document -> {
             assertThat(plain(read(YamlWriter.write(document)))).isEqualTo(document);
         });
     }
 
     @Test
-    void aTextStaysOneText() {
+    void stringRoundTripsOnOneLine() {
         Property.tries(1000).forAll(texts(), text -> {
             String written = YamlWriter.write(Map.of("k", text));
             assertThat(written.lines()).hasSize(1);
@@ -37,7 +37,7 @@ final class YamlWriterTest {
     }
 
     @Test
-    void mapsOfPlainThingsStandOnOneLine() {
+    void mapsOfScalarsAreWrittenOnOneLine() {
         Map<String, Object> user = new LinkedHashMap<>();
         user.put("id", "ci@pve!deploy");
         user.put("expires", "2026-12-31");
@@ -53,7 +53,7 @@ final class YamlWriterTest {
     }
 
     @Test
-    void whatYamlWouldTakeForSomethingElseIsQuoted() {
+    void ambiguousStringsAreQuoted() {
         for (String text : List.of(
                 "",
                 " ",
@@ -95,7 +95,7 @@ final class YamlWriterTest {
     }
 
     @Test
-    void whatItCannotWriteIsRefused() {
+    void unsupportedValuesAreRejected() {
         assertThatThrownBy(() -> YamlWriter.write(Map.of("k", 1.5))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> YamlWriter.write(Map.of("k".repeat(101), 1)))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -108,7 +108,7 @@ final class YamlWriterTest {
                 Gen.of("=HYPERLINK(1)", "yes", "- x", "{}", "]", "a: b", "\r\n", "@x", "`", "0o17", "1_000", "1:30"));
     }
 
-    /** Half a surrogate pair cannot come out of a decoder. */
+    /** A decoder never produces an unpaired surrogate. */
     private static boolean wellFormed(String text) {
         return text.codePoints().noneMatch(point -> point >= 0xd800 && point <= 0xdfff);
     }

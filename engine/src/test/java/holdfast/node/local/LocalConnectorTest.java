@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class LocalConnectorTest {
 
     @Test
-    void aCommandRunsHere() throws Exception {
+    void commandRunsLocally() throws Exception {
         Execution execution = run("cat; echo err >&2; exit 3", "hello MARK", 1000, 10);
         assertThat(execution.exit()).hasValue(3);
         assertThat(execution.stdout()).asString().isEqualTo("hello MARK");
@@ -28,7 +28,7 @@ class LocalConnectorTest {
     }
 
     @Test
-    void aDeadlineEndsItWithItsChildren() throws Exception {
+    void timeoutKillsCommandAndItsChildren() throws Exception {
         Execution execution = run("echo begun; sleep 300 & echo $! >&2; wait", "", 1000, 1);
         assertThat(execution.ended()).isEqualTo("the command timed out after 1 s");
         assertThat(execution.stdout()).asString().isEqualTo("begun\n");
@@ -37,7 +37,7 @@ class LocalConnectorTest {
     }
 
     @Test
-    void tooMuchOutputIsCut() throws Exception {
+    void excessOutputIsTruncated() throws Exception {
         Execution execution = run("yes", "", 100_000, 10);
         assertThat(execution.truncated()).isTrue();
         assertThat(execution.stdout()).hasSize(100_000);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The time that a host has to answer is the host's. */
+/** The connect timeout only counts time spent waiting for the host. */
 @Timeout(60)
 final class DialerTest {
 
@@ -27,7 +27,7 @@ final class DialerTest {
 
     @Test
     @Tag("integration")
-    void ourOwnStartIsNoTimeOfTheHosts() throws Exception {
+    void clientStartupDoesNotCountTowardTimeout() throws Exception {
         Transport[] started = new Transport[1];
         SshEnvironment environment = new SshEnvironment(home, "me", name -> Optional.empty());
         Surroundings around = new Surroundings(
@@ -45,7 +45,7 @@ final class DialerTest {
                             false));
             PausableDeadline patience = new PausableDeadline(LIMIT);
             Dialer dialer = new Dialer(resolver, LIMIT, () -> {
-                // As on a busy machine.
+                // Simulate a busy machine.
                 while (patience.left().isPositive()) {
                     LockSupport.parkNanos(patience.left().toNanos());
                 }
@@ -69,7 +69,7 @@ final class DialerTest {
     }
 
     @Test
-    void noTimeIsLessThanNone() {
+    void remainingTimeIsNeverNegative() {
         PausableDeadline over = new PausableDeadline(Duration.ofSeconds(-1));
 
         assertThat(over.left()).isZero();

@@ -45,7 +45,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The connector against MINA's own server, where a password can be tried, and against listeners that say nothing. */
+/**
+ * Tests the connector against MINA's embedded server, which allows password tests, and against listeners that never
+ * respond.
+ */
 @Timeout(60)
 class EmbeddedServerTest {
 
@@ -77,7 +80,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void aPasswordLogsInAndIsAskedForOnce() throws Exception {
+    void passwordLoginPromptsOnlyOnce() throws Exception {
         serve(UserAuthPasswordFactory.INSTANCE);
         try (SshConnector connector = SshConnector.of(options("right").withAskPassword(true))) {
             for (int i = 0; i < 3; i++) {
@@ -126,16 +129,16 @@ class EmbeddedServerTest {
         return Blobs.fingerprint(key.getPublic());
     }
 
-    /** Behind a firewall that drops, a connect hangs until it is given up; nobody else may wait for that. */
+    /** Behind a firewall that drops packets, a connect hangs until it times out. Other hosts must not wait for it. */
     @Test
-    void hostsThatSwallowConnectsHoldUpNoOther() throws Exception {
+    void hangingConnectsDoNotBlockOtherHosts() throws Exception {
         serve(UserAuthPasswordFactory.INSTANCE);
         List<SocketChannel> queue = new ArrayList<>();
         List<Thread> waiting = new ArrayList<>();
         try (ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 SshConnector connector = SshConnector.of(
                         withConnectTimeout(Duration.ofMinutes(5)).withAskPassword(true))) {
-            // Its queue is full: the kernel drops what comes after.
+            // Fill the backlog so that the kernel drops further connections.
             for (int i = 0; i < 6; i++) {
                 SocketChannel one = SocketChannel.open();
                 one.configureBlocking(false);
@@ -161,7 +164,7 @@ class EmbeddedServerTest {
             assertThat(waiting).allMatch(Thread::isAlive);
             try (Connection connection = connector.open(target(server.getPort()), phase -> {})) {
                 assertThat(connection.user()).isEqualTo("me");
-                assertThat(waiting).as("they wait still").allMatch(Thread::isAlive);
+                assertThat(waiting).as("the other connects are still pending").allMatch(Thread::isAlive);
             }
             for (Thread thread : waiting) {
                 thread.interrupt();
@@ -171,7 +174,7 @@ class EmbeddedServerTest {
 
             NodeException timeout = failure(withConnectTimeout(Duration.ofMillis(300)), full.getLocalPort());
             assertThat(timeout.phase()).isEqualTo(Phase.CONNECT);
-            assertThat(timeout.why()).contains("no answer");
+            assertThat(timeout.why()).contains("connection timed out");
         } finally {
             for (SocketChannel one : queue) {
                 one.close();
@@ -180,7 +183,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void aKeyboardInteractiveQuestionIsAnswered() throws Exception {
+    void keyboardInteractivePromptIsAnswered() throws Exception {
         server.setKeyboardInteractiveAuthenticator(DefaultKeyboardInteractiveAuthenticator.INSTANCE);
         serve(UserAuthKeyboardInteractiveFactory.INSTANCE);
         try (SshConnector connector = SshConnector.of(options("right").withAskPassword(true));
@@ -190,7 +193,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void aWrongPasswordIsSentOnceOnly() throws Exception {
+    void wrongPasswordIsSentOnlyOnce() throws Exception {
         server.setKeyboardInteractiveAuthenticator(DefaultKeyboardInteractiveAuthenticator.INSTANCE);
         serve(UserAuthPasswordFactory.INSTANCE, UserAuthKeyboardInteractiveFactory.INSTANCE);
         assertThat(failure(options("wrong").withAskPassword(true), server.getPort())
@@ -200,16 +203,16 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void withoutBeingAskedToNoPasswordIsTried() throws Exception {
+    void passwordIsNotTriedUnlessRequested() throws Exception {
         serve(UserAuthPasswordFactory.INSTANCE);
         assertThat(failure(options("right"), server.getPort()).why())
-                .contains("nothing offered; server accepts password)");
+                .contains("no credentials offered; server accepts password)");
         assertThat(attempts).isEmpty();
         assertThat(asked).hasValue(0);
     }
 
     @Test
-    void aListenerThatSaysNothingIsGivenUp() throws Exception {
+    void unresponsiveListenerTimesOut() throws Exception {
         try (ServerSocket mute = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             NodeException problem = failure(
                     options("x")
@@ -217,13 +220,13 @@ class EmbeddedServerTest {
                                     new Timeouts(Duration.ofSeconds(3), Duration.ofSeconds(1), Duration.ofSeconds(5))),
                     mute.getLocalPort());
             assertThat(problem.phase()).isEqualTo(Phase.CONNECT);
-            assertThat(problem.why()).contains("did not finish the SSH key exchange within 1 s");
+            assertThat(problem.why()).contains("the SSH key exchange timed out after 1 s");
         }
     }
 
-    /** What OpenSSH sends to an address with a penalty, in place of its banner. */
+    /** OpenSSH sends this instead of its banner to a penalized address. */
     @Test
-    void aPenaltyIsNamedAndNobodyKnocksMeanwhile() throws Exception {
+    void penaltyIsReportedAndSuppressesFurtherAttempts() throws Exception {
         AtomicInteger knocks = new AtomicInteger();
         try (ServerSocket stern = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 SshConnector connector = SshConnector.of(options("x"))) {
@@ -243,7 +246,7 @@ class EmbeddedServerTest {
                         NodeException.class, () -> connector.open(target(stern.getLocalPort()), phase -> {}));
                 assertThat(problem.why()).contains("PerSourcePenalties", "wait 10 minutes");
                 assertThat(problem.phase())
-                        .as("whoever tries refused connections again leaves this one alone")
+                        .as("callers that retry refused connections must not retry this one")
                         .isEqualTo(Phase.AUTHENTICATE);
             }
         }
@@ -251,11 +254,11 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void aClosedPortAndAnUnknownNameAreTold() throws Exception {
+    void closedPortAndUnknownHostNameAreReported() throws Exception {
         NodeException refused = failure(options("x"), OpenSsh.freePort());
         assertThat(refused.phase()).isEqualTo(Phase.CONNECT);
         assertThat(refused.why()).contains("connection refused");
-        // Longer than a label may be: no name server is asked.
+        // Longer than a valid DNS label, so no name server is queried.
         String unknownName = "no-such-host-" + "x".repeat(60);
         try (SshConnector connector = SshConnector.of(options("x"))) {
             NodeException unknown = catchThrowableOfType(
@@ -266,7 +269,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void anInterruptEndsTheWaitForALogin() throws Exception {
+    void interruptAbortsLogin() throws Exception {
         try (ServerSocket mute = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 SshConnector connector = SshConnector.of(options("x").withTimeouts(Timeouts.standard()))) {
             Thread me = Thread.currentThread();
@@ -283,11 +286,11 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void aProxyCommandIsAClearError() throws Exception {
+    void unsupportedProxyCommandIsReported() throws Exception {
         Files.createDirectories(home.resolve(".ssh"));
         Files.writeString(home.resolve(".ssh/config"), "Host *\n  ProxyCommand nc %h %p\n");
         assertThat(failure(options("x"), 22).why())
-                .contains("config:2: ProxyCommand")
+                .contains("config:2: unsupported ProxyCommand")
                 .contains("use ProxyJump");
     }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Looking at the host keys of the real sshd, without logging in. */
+/** Reads the host keys of a real sshd without logging in. */
 @Tag("openssh")
 @Timeout(60)
 class HostKeyScanTest {
@@ -69,7 +69,7 @@ class HostKeyScanTest {
     }
 
     @Test
-    void eachTypeIsAskedForByItselfAndNobodyLogsIn() throws Exception {
+    void eachKeyTypeIsRequestedSeparatelyWithoutLogin() throws Exception {
         Presented seen = look("ssh-rsa", "ssh-ed25519", "ecdsa-sha2-nistp256");
         assertThat(seen.keys()).containsEntry("ssh-rsa", new Shown(key("host_rsa"), new NotKnown()));
         assertThat(seen.keys()).containsEntry("ssh-ed25519", new Shown(key("host_ed25519"), new NotKnown()));
@@ -90,12 +90,12 @@ class HostKeyScanTest {
     }
 
     @Test
-    void theUsersKnownHostsAreHeard() throws Exception {
+    void keysAreComparedWithUserKnownHosts() throws Exception {
         ssh.write(".ssh/known_hosts", ssh.name() + " " + ssh.key("host_ed25519"));
         Presented seen = look("ssh-rsa", "ssh-ed25519");
         assertThat(seen.keys()).containsEntry("ssh-ed25519", new Shown(key("host_ed25519"), new Known()));
         assertThat(seen.keys())
-                .as("a key of another type says nothing against it")
+                .as("a known key of another type is not a conflict")
                 .containsEntry("ssh-rsa", new Shown(key("host_rsa"), new NotKnown()));
 
         ssh.write(".ssh/known_hosts", ssh.name() + " " + ssh.key("other_rsa"));
@@ -118,7 +118,7 @@ class HostKeyScanTest {
     }
 
     @Test
-    void whoSaysNothingIsGivenUp() throws Exception {
+    void unresponsiveHostTimesOut() throws Exception {
         try (ServerSocket mute = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 SshConnector connector = SshConnector.of(ssh.options()
                         .withTimeouts(
@@ -131,12 +131,12 @@ class HostKeyScanTest {
                             HostKey.TYPES,
                             phase -> {}));
             assertThat(problem.phase()).isEqualTo(Phase.CONNECT);
-            assertThat(problem.why()).contains("did not finish the SSH key exchange within 1 s");
+            assertThat(problem.why()).contains("the SSH key exchange timed out after 1 s");
         }
     }
 
     @Test
-    void theConfigurationDecidesUnlessItIsSilent() throws Exception {
+    void sshConfigurationOverridesFallbackPort() throws Exception {
         ssh.write(".ssh/config", """
                 Host 192.0.2.12
                   HostName 127.0.0.1
@@ -161,7 +161,7 @@ class HostKeyScanTest {
     }
 
     @Test
-    void throughAJumpHostAndManyAtOnce() throws Exception {
+    void scansThroughJumpHostReleaseTheirTunnels() throws Exception {
         ssh.keygen(".ssh/id_ed25519", "ed25519");
         ssh.authorize(".ssh/id_ed25519.pub");
         ssh.write(".ssh/config", """
@@ -177,7 +177,7 @@ class HostKeyScanTest {
                 """.formatted(ssh.port));
         ssh.write(".ssh/known_hosts", "gate " + ssh.key("host_ed25519"));
         try (SshConnector connector = SshConnector.of(ssh.options())) {
-            // More than the tunnels of one jump host: each is given back.
+            // More scans than one jump host has tunnels, so each tunnel must be released.
             for (int i = 0; i < Tunnels.FEW + 3; i++) {
                 Presented seen = connector.present(
                         OpenSsh.target("inner", 0), OptionalInt.empty(), List.of("ssh-rsa"), phase -> {});

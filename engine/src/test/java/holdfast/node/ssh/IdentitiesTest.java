@@ -27,7 +27,7 @@ final class IdentitiesTest {
     @TempDir
     Path home;
 
-    /** An agent with one key, whose first answer is lost. */
+    /** Starts an agent with one key that drops its first request. */
     private Thread agent(ServerSocketChannel door, byte[] key, AtomicInteger asked) {
         return Thread.ofPlatform().daemon().start(() -> {
             try {
@@ -50,13 +50,13 @@ final class IdentitiesTest {
                     }
                 }
             } catch (IOException e) {
-                // The test is over.
+                // The test has ended.
             }
         });
     }
 
     @Test
-    void anAgentIsAskedOnceForAllHostsAndAgainWhenItsAnswerWasLost() throws Exception {
+    void agentIsQueriedOnceForAllHostsAndRetriedAfterFailure() throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         byte[] key = Blobs.of(generator.generateKeyPair().getPublic());

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How many nodes are visited at a time through a real sshd. */
+/** Concurrent connections through a real sshd used as a jump host. */
 @Tag("openssh")
 @Timeout(120)
 final class JumpHostsTest {
@@ -23,7 +23,7 @@ final class JumpHostsTest {
     private final Deque<Connection> open = new ArrayDeque<>();
 
     @Test
-    void itsLimitsOfSessionsHoldNobodyUp(@TempDir Path home) throws Exception {
+    void sessionLimitsOfJumpHostDoNotBlock(@TempDir Path home) throws Exception {
         try (OpenSsh gate = OpenSsh.started(home, "MaxSessions 1", "MaxStartups 2");
                 OpenSsh node = behind(gate);
                 SshConnector connector = SshConnector.of(gate.options())) {
@@ -36,7 +36,7 @@ final class JumpHostsTest {
     }
 
     @Test
-    void whomItRefusesForTheirNumberGetsInLater(@TempDir Path home) throws Exception {
+    void connectionRefusedUnderLoadIsRetried(@TempDir Path home) throws Exception {
         try (OpenSsh gate = OpenSsh.started(home);
                 OpenSsh node = behind(gate);
                 SshConnector connector = SshConnector.of(gate.options())) {
@@ -57,12 +57,12 @@ final class JumpHostsTest {
 
     private void visitUntil(SshConnector connector, OpenSsh node, Callable<Boolean> isEnough) throws Exception {
         for (int visits = 0; !isEnough.call(); visits++) {
-            assertThat(visits).as("visits").isLessThan(150);
+            assertThat(visits).as("connections").isLessThan(150);
             visit(connector, node.port);
         }
     }
 
-    /** Logs in, and stays there until a later one has to wait. */
+    /** Logs in and keeps the connection open until a later one has to wait. */
     private void visit(SshConnector connector, int port) throws NodeException {
         open.add(connector.open(OpenSsh.target("pve1", port), phase -> {
             while (phase == Phase.WAIT && !open.isEmpty()) {

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.nio.file.Path;
 import java.util.List;
 
-/** In any {@code known_hosts} a host's own line is found, and a broken one harms no other. */
+/** A host's line is found in any {@code known_hosts} file, and a malformed line does not affect other lines. */
 public final class KnownHostsFuzz {
 
     private static final Path FILE = Path.of("known_hosts");
@@ -21,11 +21,11 @@ public final class KnownHostsFuzz {
         int last = (int) text.chars().filter(character -> character == '\n').count() + 2;
         for (String name : List.of("pve1", "[pve1]:2222", "PVE1")) {
             List<KnownHosts.Entry> found = known.find(name);
-            require(!found.isEmpty() && found.getLast().line() == last, "a line of its own is found for " + name);
-            require(found.getLast().marker() == KnownHosts.Marker.PLAIN, "a line is what it says");
+            require(!found.isEmpty() && found.getLast().line() == last, "the appended line is found for " + name);
+            require(found.getLast().marker() == KnownHosts.Marker.PLAIN, "the line has no marker");
         }
         for (KnownHosts.Entry entry : known.find("192.0.2.1")) {
-            require(Blobs.typeOf(entry.blob()).equals(entry.type()), "a key is of the type that its line says");
+            require(Blobs.typeOf(entry.blob()).equals(entry.type()), "the key has the type that its line declares");
         }
     }
 }

@@ -24,7 +24,7 @@ class KnownHostsTest {
     Path directory;
 
     @Test
-    void everyFormOfLineIsFound() throws Exception {
+    void everyLineFormatIsMatched() throws Exception {
         String a = key(1);
         KnownHosts known = read(
                 "# comment",
@@ -52,7 +52,7 @@ class KnownHostsTest {
     }
 
     @Test
-    void whatIsAddedIsFoundHashedOrNot() throws Exception {
+    void addedEntryIsFoundHashedOrPlain() throws Exception {
         Path file = directory.resolve("sub/known_hosts");
         KnownHosts known = KnownHosts.read(file);
         known.add("pve1", "ssh-ed25519", blob(1), false);
@@ -66,7 +66,7 @@ class KnownHostsTest {
     }
 
     @Test
-    void whoWasLookedForBeforeFindsHashedLinesThatCameSince() throws Exception {
+    void repeatedLookupFindsNewHashedEntries() throws Exception {
         KnownHosts known =
                 read(HashedHosts.hash("pve1") + " " + key(1), "@revoked " + HashedHosts.hash("pve1") + " " + key(2));
         assertThat(lines(known, "pve1")).containsExactly(1, 2);
@@ -80,7 +80,7 @@ class KnownHostsTest {
     }
 
     @Test
-    void manyThreadsDoNotMixTheirLines() throws Exception {
+    void concurrentAddsDoNotInterleave() throws Exception {
         Path file = directory.resolve("known_hosts");
         KnownHosts known = KnownHosts.read(file);
         try (ExecutorService threads = Executors.newFixedThreadPool(8)) {
@@ -105,7 +105,7 @@ class KnownHostsTest {
     }
 
     @Test
-    void anyTextIsRead() {
+    void arbitraryTextNeverThrows() {
         Property.tries(300).forAll(Gen.text(), text -> {
             Path file = Files.createTempFile("known", "hosts");
             try {

@@ -22,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
-/** A directory with keys, a real sshd on loopback, and the options of a client beside it. */
+/** A directory with keys, a real sshd on loopback, and matching client options. */
 final class OpenSsh implements AutoCloseable {
 
     static final Path SSHD = Path.of("/usr/sbin/sshd");
@@ -46,7 +46,7 @@ final class OpenSsh implements AutoCloseable {
         Assumptions.assumeTrue(Files.isExecutable(SSHD), SSHD + " is missing: apt-get install openssh-server");
     }
 
-    /** A host key, a user key that may log in, a running sshd, and a known_hosts that has it. */
+    /** Sets up a host key, an authorized user key, a running sshd and a known_hosts file that lists it. */
     static OpenSsh started(Path home, String... settings) throws Exception {
         assumeInstalled();
         OpenSsh ssh = new OpenSsh(home);
@@ -68,7 +68,7 @@ final class OpenSsh implements AutoCloseable {
         return "[127.0.0.1]:" + port;
     }
 
-    /** Type and base64 of a public key. */
+    /** Returns the type and Base64 data of a public key. */
     String key(String name) throws IOException {
         String[] words = Files.readString(path(name + ".pub")).split(" ", 3);
         return words[0] + " " + words[1].strip();
@@ -114,7 +114,7 @@ final class OpenSsh implements AutoCloseable {
         return output;
     }
 
-    /** Starts an sshd with the host key and, before the usual settings, these. */
+    /** Starts an sshd with the host key. The given settings precede the defaults. */
     void start(String... settings) throws Exception {
         int free = freePort();
         port = free;
@@ -130,8 +130,8 @@ final class OpenSsh implements AutoCloseable {
                 "PermitRootLogin prohibit-password",
                 "PasswordAuthentication no",
                 "KbdInteractiveAuthentication no",
-                // bash takes itself for a nested shell and leaves out the user's .bashrc, which may be slow, and may
-                // leave a lock behind where a test ends it.
+                // Makes bash act as a nested shell and skip the user's .bashrc, which can be slow and can leave a lock
+                // behind if a test kills it.
                 "SetEnv SHLVL=2",
                 "LogLevel VERBOSE"));
         String name = "sshd_" + free;
@@ -166,14 +166,14 @@ final class OpenSsh implements AutoCloseable {
         return Files.readString(path("sshd_" + port + ".log"));
     }
 
-    /** Starts a helper that ends with this object. */
+    /** Starts a process that is killed when this object is closed. */
     Process helper(String... line) throws IOException {
         Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
         processes.add(process);
         return process;
     }
 
-    /** Lets each connection that comes from now on have so many open files. */
+    /** Limits the number of open files for each new connection. */
     void limitFiles(int most) throws Exception {
         run(List.of(
                 "prlimit",
@@ -189,7 +189,7 @@ final class OpenSsh implements AutoCloseable {
                 try {
                     run(List.of("kill", "-" + signal, Long.toString(child.pid())));
                 } catch (Exception e) {
-                    // The child that served the look whether sshd listens goes when it likes.
+                    // The child that served the readiness check can exit at any time.
                     if (child.isAlive()) {
                         throw new IllegalStateException(e);
                     }

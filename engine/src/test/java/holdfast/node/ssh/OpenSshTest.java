@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The connector against the real sshd, ssh-keygen and ssh-agent. */
+/** Tests the connector against real sshd, ssh-keygen and ssh-agent. */
 @Tag("openssh")
 @Timeout(60)
 class OpenSshTest {
@@ -62,7 +62,7 @@ class OpenSshTest {
     }
 
     @Test
-    void aKnownHostWithAKeyRunsACommand() throws Exception {
+    void keyLoginToKnownHostRunsCommand() throws Exception {
         try (SshConnector connector = SshConnector.of(ssh.options())) {
             List<Phase> phases = new ArrayList<>();
             AtomicInteger sights = new AtomicInteger();
@@ -99,7 +99,7 @@ class OpenSshTest {
         "rsa, PKCS8",
         "ecdsa, PKCS8",
     })
-    void everyKindOfKeyFileLogsIn(String type, String format) throws Exception {
+    void everyKeyFileFormatLogsIn(String type, String format) throws Exception {
         ssh.keygen("key", type, format.equals("OPENSSH") ? "-q" : "-m", format.equals("OPENSSH") ? "-q" : format);
         ssh.authorize("key.pub");
         assertThat(whoami(ssh.withKey("key"))).isEqualTo(ssh.user);
@@ -107,7 +107,7 @@ class OpenSshTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"OPENSSH", "PEM", "PKCS8"})
-    void anEncryptedKeyIsAskedForOnceForAFleet(String format) throws Exception {
+    void encryptedKeyPromptsOnceForAllHosts(String format) throws Exception {
         if (format.equals("OPENSSH")) {
             ssh.keygen("key", "ed25519", "-N", "secret words");
         } else {
@@ -138,7 +138,7 @@ class OpenSshTest {
     }
 
     @Test
-    void aConfiguredEncryptedKeyIsAskedForWhenTheServerAcceptsIt() throws Exception {
+    void configuredKeyPromptsOnlyIfServerAcceptsIt() throws Exception {
         ssh.keygen("key", "ed25519", "-N", "secret words");
         ssh.write(".ssh/config", "IdentityFile " + ssh.path("key"));
         AtomicInteger asked = new AtomicInteger();
@@ -157,7 +157,7 @@ class OpenSshTest {
     }
 
     @Test
-    void aWrongPassphraseEndsAfterThreeTries() throws Exception {
+    void wrongPassphraseFailsAfterThreeAttempts() throws Exception {
         ssh.keygen("key", "ed25519", "-N", "secret words");
         AtomicInteger asked = new AtomicInteger();
         SshOptions options = ssh.options().withPrompter(prompter((file, attempt) -> {
@@ -165,33 +165,32 @@ class OpenSshTest {
             return "wrong";
         }));
         assertThat(failure(options, ssh.withKey("key")))
-                .contains("the passphrase given for private key")
-                .contains("is wrong");
+                .contains("incorrect passphrase for private key " + ssh.path("key"));
         assertThat(asked).hasValue(3);
         assertThat(failure(ssh.options(), ssh.withKey("key")))
-                .contains("needs its passphrase, and prompts are disabled");
+                .contains("requires a passphrase, but prompts are disabled");
     }
 
     @Test
-    void keyFilesThatCannotBeUsedAreToldClearly() throws Exception {
+    void unusableKeyFilesAreReported() throws Exception {
         assertThat(failure(ssh.withKey("missing"))).contains("missing does not exist");
         ssh.keygen("open", "ed25519");
         Files.setPosixFilePermissions(ssh.path("open"), PosixFilePermissions.fromString("rw-r--r--"));
         assertThat(failure(ssh.withKey("open")))
-                .contains("permissions 0644 of private key")
+                .contains("permissions 0644 for private key")
                 .contains("too open");
-        // As OpenSSH: how others keep their files is not judged. systemd's credentials belong to root.
+        // Like OpenSSH, ignore the permissions of files owned by other users. systemd credentials belong to root.
         if (Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
             Files.setAttribute(ssh.path("open"), "unix:uid", 65534);
             assertThat(failure(ssh.withKey("open"))).doesNotContain("too open");
         }
         ssh.write("junk", "no key");
         Files.setPosixFilePermissions(ssh.path("junk"), PosixFilePermissions.fromString("rw-------"));
-        assertThat(failure(ssh.withKey("junk"))).contains("holds no private key that can be understood");
+        assertThat(failure(ssh.withKey("junk"))).contains("does not contain a valid private key");
     }
 
     @Test
-    void aRefusedKeyIsNamedWithWhatTheServerAccepts() throws Exception {
+    void rejectedKeyIsReportedWithAcceptedMethods() throws Exception {
         ssh.keygen("other", "ed25519");
         assertThat(failure(ssh.withKey("other")))
                 .startsWith(ssh.user + "@127.0.0.1: permission denied (offered: other SHA256:")
@@ -201,7 +200,7 @@ class OpenSshTest {
     }
 
     @Test
-    void agentKeysAreOfferedAndSignForRsaToo() throws Exception {
+    void agentKeysOfEveryTypeLogIn() throws Exception {
         agent();
         for (String type : List.of("rsa", "ecdsa", "ed25519")) {
             ssh.keygen("in_agent", type);
@@ -216,20 +215,20 @@ class OpenSshTest {
     }
 
     @Test
-    void identitiesOnlyOffersOnlyWhatIsConfigured() throws Exception {
+    void identitiesOnlyOffersOnlyConfiguredKeys() throws Exception {
         agent();
         ssh.keygen("in_agent", "ed25519");
         ssh.authorize("in_agent.pub");
         ssh.run(List.of("ssh-add", "-q", ssh.path("in_agent").toString()));
         Files.delete(ssh.path("in_agent"));
         ssh.write(".ssh/config", "IdentitiesOnly yes\nIdentityFile /nonexistent");
-        assertThat(failure(ssh.target())).contains("nothing offered");
+        assertThat(failure(ssh.target())).contains("no credentials offered");
         ssh.write(".ssh/config", "IdentitiesOnly yes\nIdentityFile " + ssh.path("in_agent"));
         assertThat(whoami(ssh.target())).isEqualTo(ssh.user);
     }
 
     @Test
-    void moreAgentKeysThanAServerBearsAreNotAllOffered() throws Exception {
+    void numberOfOfferedAgentKeysIsLimited() throws Exception {
         agent();
         for (int i = 0; i < 8; i++) {
             ssh.keygen("k" + i, "ed25519");
@@ -242,7 +241,7 @@ class OpenSshTest {
     }
 
     @Test
-    void anAgentThatIsGoneIsNoticedAndFilesServe() throws Exception {
+    void missingAgentIsNotedAndKeyFilesAreUsed() throws Exception {
         ssh.variables.put("SSH_AUTH_SOCK", ssh.path("gone").toString());
         assertThat(whoami(ssh.target())).isEqualTo(ssh.user);
         assertThat(ssh.notices).anyMatch(notice -> notice.contains("ssh-agent"));
@@ -257,7 +256,7 @@ class OpenSshTest {
     }
 
     @Test
-    void forcedCommandIsNamedWithItsOutput() throws Exception {
+    void forcedCommandIsReportedWithItsOutput() throws Exception {
         ssh.write(
                 "authorized_keys",
                 "command=\"echo Use the account debian, not root.;exit 142\" " + ssh.key(".ssh/id_ed25519"));
@@ -270,7 +269,7 @@ class OpenSshTest {
     }
 
     @Test
-    void aUserCertificateBesideTheKeyLogsIn() throws Exception {
+    void userCertificateNextToKeyLogsIn() throws Exception {
         ssh.keygen("ca", "ed25519");
         ssh.close();
         ssh.start("TrustedUserCAKeys " + ssh.path("ca.pub"));
@@ -300,7 +299,7 @@ class OpenSshTest {
     }
 
     @Test
-    void aCertificateWorksWithItsKeyInTheAgent() throws Exception {
+    void certificateWorksWithKeyInAgent() throws Exception {
         ssh.keygen("ca", "ed25519");
         ssh.close();
         ssh.start("TrustedUserCAKeys " + ssh.path("ca.pub"));
@@ -327,16 +326,16 @@ class OpenSshTest {
     }
 
     @Test
-    void anUnknownHostIsRefusedWithItsFingerprint() throws Exception {
+    void unknownHostIsRejectedWithFingerprint() throws Exception {
         ssh.write(".ssh/known_hosts", "# nothing");
         assertThat(failure(ssh.target()))
-                .startsWith("127.0.0.1's host key is not known (ssh-ed25519 SHA256:")
+                .startsWith("unknown host key for 127.0.0.1 (ssh-ed25519 SHA256:")
                 .contains("ssh-keyscan -p " + ssh.port + " 127.0.0.1")
                 .contains("--host-keys accept-new");
     }
 
     @Test
-    void aChangedHostKeyIsRefusedInEveryMode() throws Exception {
+    void changedHostKeyIsRejectedInEveryMode() throws Exception {
         ssh.keygen("other", "ed25519");
         ssh.write(".ssh/known_hosts", "# a\n" + ssh.name() + " " + ssh.key("other"));
         for (HostKeys mode : HostKeys.values()) {
@@ -351,7 +350,7 @@ class OpenSshTest {
     }
 
     @Test
-    void acceptNewWritesTheLineThatSshWrites() throws Exception {
+    void acceptNewWritesSameLineAsSsh() throws Exception {
         Path file = ssh.path(".ssh/known_hosts");
         String line = Files.readString(file).strip();
         Files.delete(file);
@@ -380,7 +379,7 @@ class OpenSshTest {
                 "127.0.0.1",
                 "true"));
         assertThat(Files.readString(file)).isEqualTo(Files.readString(theirs));
-        // And what was written is known from then on, to us and to ssh.
+        // The added key is trusted from now on.
         assertThat(whoami(ssh.target())).isEqualTo(ssh.user);
     }
 
@@ -400,7 +399,7 @@ class OpenSshTest {
     }
 
     @Test
-    void hashedKnownHostsAreUnderstood() throws Exception {
+    void hashedKnownHostsAreSupported() throws Exception {
         ssh.run(List.of(
                 "ssh-keygen", "-q", "-H", "-f", ssh.path(".ssh/known_hosts").toString()));
         assertThat(Files.readString(ssh.path(".ssh/known_hosts"))).startsWith("|1|");
@@ -408,7 +407,7 @@ class OpenSshTest {
     }
 
     @Test
-    void aRevokedKeyIsRefusedOnAnyPort() throws Exception {
+    void revokedKeyIsRejectedOnAnyPort() throws Exception {
         ssh.write(
                 ".ssh/known_hosts",
                 "@revoked * " + ssh.key("host_ed25519") + "\n" + ssh.name() + " " + ssh.key("host_ed25519"));
@@ -419,12 +418,12 @@ class OpenSshTest {
     }
 
     @Test
-    void aListOfRevokedKeysCounts() throws Exception {
+    void revokedHostKeysFileIsHonored() throws Exception {
         ssh.write("revoked", "# old\n" + ssh.key(".ssh/id_ed25519"));
         ssh.write(".ssh/config", "RevokedHostKeys " + ssh.path("revoked"));
         assertThat(whoami(ssh.target())).isEqualTo(ssh.user);
         ssh.write("revoked", ssh.key("host_ed25519") + " stolen");
-        assertThat(failure(ssh.target())).contains("uses a key that is revoked in " + ssh.path("revoked"));
+        assertThat(failure(ssh.target())).contains("presented a key that is revoked in " + ssh.path("revoked"));
         ssh.run(List.of(
                 "ssh-keygen",
                 "-q",
@@ -433,7 +432,7 @@ class OpenSshTest {
                 ssh.path("revoked").toString(),
                 ssh.path("host_ed25519.pub").toString()));
         assertThat(failure(ssh.target()))
-                .contains("cannot be read, so no host key is believed")
+                .contains("so all host keys are rejected")
                 .contains("KRL");
     }
 
@@ -462,11 +461,11 @@ class OpenSshTest {
         ssh.write(".ssh/known_hosts", "@cert-authority * " + ssh.key("ca") + "\n@revoked * " + ssh.key("host_ed25519"));
         assertThat(failure(ssh.target())).contains("revoked");
         ssh.write(".ssh/known_hosts", "@cert-authority other " + ssh.key("ca"));
-        assertThat(failure(ssh.target())).contains("not known");
+        assertThat(failure(ssh.target())).contains("unknown host key");
     }
 
     @Test
-    void anExpiredHostCertificateIsRefused() throws Exception {
+    void expiredHostCertificateIsRejected() throws Exception {
         ssh.keygen("ca", "ed25519");
         ssh.run(List.of(
                 "ssh-keygen",
@@ -488,7 +487,7 @@ class OpenSshTest {
     }
 
     @Test
-    void theKnownKeyTypeIsAskedFor() throws Exception {
+    void knownKeyTypeIsPreferred() throws Exception {
         ssh.keygen("host_rsa", "rsa");
         ssh.keygen("host_ecdsa", "ecdsa");
         ssh.close();
@@ -500,13 +499,13 @@ class OpenSshTest {
     }
 
     @Test
-    void aHostKnownWithoutItsPortIsKnown() throws Exception {
+    void knownHostsEntryWithoutPortMatches() throws Exception {
         ssh.write(".ssh/known_hosts", "127.0.0.1 " + ssh.key("host_ed25519"));
         assertThat(whoami(ssh.target())).isEqualTo(ssh.user);
     }
 
     @Test
-    void jumpHostsFormAChain() throws Exception {
+    void jumpHostsCanBeChained() throws Exception {
         try (OpenSsh second = new OpenSsh(home);
                 OpenSsh third = new OpenSsh(home)) {
             second.start();
@@ -528,7 +527,7 @@ class OpenSshTest {
             ssh.write(
                     ".ssh/known_hosts",
                     "%s %4$s\nb %4$s\npve1 %4$s".formatted(ssh.name(), "", "", ssh.key("host_ed25519")));
-            // More than log in through a jump host at a time.
+            // More than the limit of concurrent logins through a jump host.
             int visitors = Tunnels.FEW + 2;
             try (SshConnector connector = SshConnector.of(ssh.options());
                     ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -554,9 +553,9 @@ class OpenSshTest {
                     .hasSize(visitors);
 
             ssh.write(".ssh/known_hosts", "%s %s\npve1 %2$s".formatted(ssh.name(), ssh.key("host_ed25519")));
-            assertThat(failure(OpenSsh.target("pve1", 0))).startsWith("jump host b: b's host key is not known");
+            assertThat(failure(OpenSsh.target("pve1", 0))).startsWith("jump host b: unknown host key for b ");
             ssh.write(".ssh/known_hosts", "%s %s\nb %2$s".formatted(ssh.name(), ssh.key("host_ed25519")));
-            assertThat(failure(OpenSsh.target("pve1", 0))).startsWith("pve1's host key is not known");
+            assertThat(failure(OpenSsh.target("pve1", 0))).startsWith("unknown host key for pve1 ");
             ssh.write(".ssh/known_hosts", "%s %s\nb %2$s".formatted(ssh.name(), ssh.key("host_ed25519")));
             ssh.write(".ssh/config", Files.readString(ssh.path(".ssh/config")).replace("Port " + third.port, "Port 1"));
             assertThat(failure(OpenSsh.target("pve1", 0))).startsWith("jump host b cannot reach localhost port 1:");
@@ -564,19 +563,20 @@ class OpenSshTest {
     }
 
     @Test
-    void aJumpHostThatForbidsForwardingIsNamed() throws Exception {
+    void jumpHostThatForbidsForwardingIsReported() throws Exception {
         try (OpenSsh gate = new OpenSsh(home)) {
             gate.start("AllowTcpForwarding no");
             ssh.write(".ssh/config", "Host gate\n HostName 127.0.0.1\n Port " + gate.port);
             ssh.write(
                     ".ssh/known_hosts", "%s %3$s\n%s %3$s".formatted(ssh.name(), gate.name(), ssh.key("host_ed25519")));
             assertThat(failure(with("-J", "gate")))
-                    .startsWith("jump host gate forbids forwarding: AllowTcpForwarding or PermitOpen there");
+                    .startsWith(
+                            "jump host gate does not allow TCP forwarding: check its AllowTcpForwarding and PermitOpen settings");
         }
     }
 
     @Test
-    void argumentsForSshOpenTheWay() throws Exception {
+    void sshArgumentsAreApplied() throws Exception {
         try (OpenSsh gate = new OpenSsh(home)) {
             gate.start();
             ssh.keygen("special", "ed25519");
@@ -593,23 +593,23 @@ class OpenSshTest {
             assertThat(gate.log()).contains("Accepted publickey");
             assertThat(ssh.notices).isEmpty();
             assertThat(failure(with("-i", key, "-o", trusted, "-o", "ProxyCommand=nc %h %p")))
-                    .contains("ssh arguments: -o: ProxyCommand for 127.0.0.1 is not run")
+                    .contains("ssh arguments: -o: unsupported ProxyCommand for 127.0.0.1")
                     .contains("ssh -W %h:%p JUMPHOST");
         }
     }
 
     @Test
-    void aConnectionLeavesFromWhereItShould() throws Exception {
+    void bindAddressAndAddressFamilyAreHonored() throws Exception {
         assertThat(whoami(with("-b", "127.0.0.3"))).isEqualTo(ssh.user);
         assertThat(ssh.log()).contains("Connection from 127.0.0.3 port");
         assertThat(whoami(with("-B", "lo", "-4"))).isEqualTo(ssh.user);
         assertThat(failure(with("-b", "::1"))).contains("BindAddress ::1: no local address in this address family");
         assertThat(failure(with("-b", "192.0.2.1"))).contains("BindAddress 192.0.2.1: ");
-        assertThat(failure(with("-6"))).contains("127.0.0.1 has no IPv6 address, and AddressFamily allows no other");
+        assertThat(failure(with("-6"))).contains("127.0.0.1 has no IPv6 address, which AddressFamily requires");
     }
 
     @Test
-    void anAliasIsLookedUpInLowerCase() throws Exception {
+    void hostKeyAliasIsLookedUpInLowerCase() throws Exception {
         ssh.write(".ssh/known_hosts", "pve1 " + ssh.key("host_ed25519"));
         ssh.run(List.of(
                 "ssh-keygen", "-q", "-H", "-f", ssh.path(".ssh/known_hosts").toString()));
@@ -619,11 +619,11 @@ class OpenSshTest {
     }
 
     @Test
-    void nobodyIsToldToWriteIntoNothing() throws Exception {
+    void adviceNeverAppendsToDevNull() throws Exception {
         assertThat(failure(with("-o", "UserKnownHostsFile=/dev/null")))
-                .contains("host key is not known")
+                .contains("unknown host key")
                 .doesNotContain(">> /dev/null");
-        // The usual way to switch the check off: the keys that the user has are good enough.
+        // The common way to disable host key checking: fall back to the user's known_hosts files.
         assertThat(whoami(with("-o", "UserKnownHostsFile=/dev/null", "-o", "StrictHostKeyChecking=no")))
                 .isEqualTo(ssh.user);
         assertThat(ssh.notices)
@@ -632,14 +632,14 @@ class OpenSshTest {
     }
 
     @Test
-    void aKeyThatCannotBeReadIsNoMissingKey() throws Exception {
+    void unreadableKeyIsNotReportedAsMissing() throws Exception {
         Files.createSymbolicLink(ssh.path("loop"), ssh.path("loop"));
         assertThat(failure(with("-o", "IdentityFile=" + ssh.path("loop"), "-o", "IdentitiesOnly=yes")))
                 .contains("private key " + ssh.path("loop") + " cannot be read: ")
-                .doesNotContain("no key was found");
+                .doesNotContain("no SSH key found");
     }
 
-    /** The node, with arguments for ssh. */
+    /** Returns the node with the given ssh arguments. */
     private Target with(String... arguments) {
         Target plain = ssh.target();
         return new Target(
@@ -656,7 +656,7 @@ class OpenSshTest {
     }
 
     @Test
-    void aHundredMegabytesAreCutAtTheLimit() throws Exception {
+    void largeOutputIsTruncatedAtLimit() throws Exception {
         try (SshConnector connector = SshConnector.of(ssh.options());
                 Connection connection = connector.open(ssh.target(), phase -> {})) {
             Execution execution = connection.execute(new Command(
@@ -673,7 +673,7 @@ class OpenSshTest {
     }
 
     @Test
-    void inputThatIsNeverReadDoesNotBlock() throws Exception {
+    void unreadInputDoesNotBlock() throws Exception {
         try (SshConnector connector = SshConnector.of(ssh.options());
                 Connection connection = connector.open(ssh.target(), phase -> {})) {
             Execution execution = connection.execute(
@@ -689,11 +689,11 @@ class OpenSshTest {
     }
 
     @Test
-    void signalsAndNoiseOnStandardErrorAreTold() throws Exception {
+    void signalIsReportedAndStandardErrorIsCapped() throws Exception {
         try (SshConnector connector = SshConnector.of(ssh.options());
                 Connection connection = connector.open(ssh.target(), phase -> {})) {
             assertThat(connection.execute(OpenSsh.command("kill -TERM $$")).ended())
-                    .isEqualTo("it was ended by signal TERM");
+                    .isEqualTo("the command was terminated by signal TERM");
             Execution noisy = connection.execute(OpenSsh.command("head -c 1000000 /dev/zero >&2; exit 5"));
             assertThat(noisy.stderr()).hasSize(64 << 10);
             assertThat(noisy.exit()).hasValue(5);
@@ -701,7 +701,7 @@ class OpenSshTest {
     }
 
     @Test
-    void aConnectionThatDiesInMidCommandIsTold() throws Exception {
+    void connectionLostDuringCommandIsReported() throws Exception {
         try (SshConnector connector = SshConnector.of(ssh.options());
                 Connection connection = connector.open(ssh.target(), phase -> {})) {
             Execution execution = connection.execute(OpenSsh.command("echo begun; sleep 0.5; kill -9 $PPID; sleep 20"));
@@ -714,7 +714,7 @@ class OpenSshTest {
     }
 
     @Test
-    void aSilentPeerIsNoticedByKeepalives() throws Exception {
+    void keepalivesDetectUnresponsiveServer() throws Exception {
         ssh.write(".ssh/config", "ServerAliveInterval 1\nServerAliveCountMax 1");
         try (SshConnector connector = SshConnector.of(ssh.options());
                 Connection connection = connector.open(ssh.target(), phase -> {})) {
@@ -724,10 +724,10 @@ class OpenSshTest {
     }
 
     @Test
-    void aServerThatHangsInAuthenticationIsGivenUp() throws Exception {
+    void hungAuthenticationTimesOut() throws Exception {
         SshOptions options = ssh.options()
                 .withTimeouts(new Timeouts(Duration.ofSeconds(5), Duration.ofSeconds(5), Duration.ofSeconds(1)));
-        // A stopped sshd child is what a hung /etc/pve looks like from here.
+        // To the client, a stopped sshd child looks the same as a hung /etc/pve.
         try (SshConnector connector = SshConnector.of(options)) {
             NodeException problem = catchThrowableOfType(
                     NodeException.class,
@@ -738,13 +738,13 @@ class OpenSshTest {
                     }));
             assertThat(problem.phase()).isEqualTo(Phase.AUTHENTICATE);
             assertThat(problem.why())
-                    .startsWith("authentication of " + ssh.user
-                            + "@127.0.0.1 did not finish within 1 s: on Proxmox VE a hung /etc/pve");
+                    .startsWith("authentication as " + ssh.user
+                            + "@127.0.0.1 timed out after 1 s: on Proxmox VE, a hung /etc/pve");
         }
     }
 
     @Test
-    void anInterruptEndsACommand() throws Exception {
+    void interruptAbortsCommand() throws Exception {
         try (SshConnector connector = SshConnector.of(ssh.options());
                 Connection connection = connector.open(ssh.target(), phase -> {})) {
             Thread me = Thread.currentThread();

@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Generated configurations and arguments, resolved by us and by {@code ssh -G}. Left out is what ssh's releases do
- * differently: {@code %j}, and {@code %C} with a jump host; {@code Match !final}; {@code Tag}. No name is looked up.
+ * Compares how holdfast and {@code ssh -G} resolve generated configurations and arguments. Features that differ between
+ * ssh releases are omitted: {@code %j}, {@code %C} with a jump host, {@code Match !final} and {@code Tag}. No DNS
+ * lookups are made.
  */
 @Tag("openssh")
 class SshAgreementTest {
@@ -36,7 +37,7 @@ class SshAgreementTest {
 
     private final Random random = new Random(20_261_122);
 
-    /** Whether the case at hand has jump hosts. */
+    /** Whether the current case has jump hosts. */
     private boolean jumps;
 
     private final String user = System.getProperty("user.name");
@@ -50,7 +51,7 @@ class SshAgreementTest {
     }
 
     @Test
-    void sshAgrees() throws Exception {
+    void resolvedSettingsMatchSsh() throws Exception {
         OpenSsh.assumeInstalled();
         List<Case> cases = new ArrayList<>();
         for (int i = 0; i < CASES; i++) {
@@ -85,7 +86,7 @@ class SshAgreementTest {
         assertThat(answers).filteredOn(Map::isEmpty).hasSizeLessThan(CASES / 10);
     }
 
-    /** What we use, as {@code ssh -G} prints it. */
+    /** Returns the settings that holdfast uses, in {@code ssh -G} format. */
     private static Map<String, List<String>> shown(HostSettings host) {
         Map<String, List<String>> shown = new LinkedHashMap<>();
         shown.put("hostname", List.of(host.host()));
@@ -131,7 +132,7 @@ class SshAgreementTest {
                 Optional.empty());
     }
 
-    /** All in one shell: starting hundreds of processes from here takes much longer. */
+    /** Runs all cases in one shell, because starting hundreds of processes from Java is much slower. */
     private List<Map<String, List<String>>> ask(List<Case> cases) throws Exception {
         StringBuilder script = new StringBuilder("exec </dev/null 2>/dev/null\nunset SSH_AUTH_SOCK\n");
         for (Case one : cases) {

@@ -19,7 +19,7 @@ class SshArgumentsTest {
     Path home;
 
     @Test
-    void optionsAreReadAsGetoptReadsThem() throws Exception {
+    void optionsAreParsedLikeGetopt() throws Exception {
         assertThat(settings("-p", "2222", "-lops", "-qTttp", "3", "-4", "-J", "a,b"))
                 .containsExactly("addressfamily inet", "port 2222", "user ops", "port 3", "proxyjump a,b");
         assertThat(settings("-o", "Port=1", "-o", "User me", "-oHostName=h", "-o", "IdentityFile \"a b\""))
@@ -31,14 +31,14 @@ class SshArgumentsTest {
     }
 
     @Test
-    void whatSshLetsWinComesFirst() throws Exception {
+    void settingsAreOrderedBySshPrecedence() throws Exception {
         assertThat(settings("-o", "AddressFamily=inet", "-6", "-b", "192.0.2.1", "-b", "192.0.2.2"))
                 .containsExactly(
                         "bindaddress 192.0.2.2", "bindaddress 192.0.2.1", "addressfamily inet6", "addressfamily inet");
     }
 
     @Test
-    void keysThatAreMissingAreToldAndLeftOut() throws Exception {
+    void missingKeyFilesAreNotedAndSkipped() throws Exception {
         Files.createFile(home.resolve("key"));
         SshArguments read = parse("-i", "~/key", "-i", "~/missing");
         assertThat(read.settings())
@@ -49,7 +49,7 @@ class SshArgumentsTest {
     }
 
     @Test
-    void whatMeansNothingHerePassesAndTheRestIsNamedOnce() throws Exception {
+    void irrelevantOptionsAreIgnoredAndUnsupportedOnesNotedOnce() throws Exception {
         assertThat(parse(
                                 "-C",
                                 "-o",
@@ -78,31 +78,31 @@ class SshArgumentsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "-p, ssh arguments: -p needs a value",
-        "-o, ssh arguments: -o needs a value",
+        "-p, ssh arguments: -p requires a value",
+        "-o, ssh arguments: -o requires a value",
         "-j, ssh arguments: -j is not a valid ssh option",
         "--jump, ssh arguments: --jump is not a valid ssh option",
-        "-oPort, ssh arguments: -o: port needs a value",
+        "-oPort, ssh arguments: -o: port requires a value",
         "-oProt=22, ssh arguments: -o prot is not a valid SSH configuration option",
         "-oMatch=all, ssh arguments: -o: match is only allowed in configuration files",
         "-V, 'ssh arguments: -V makes ssh print information and exit without logging in: remove the option'",
         "-Qcipher, 'ssh arguments: -Q makes ssh exit without logging in: remove the option'",
         "-oUser=\"x, ssh arguments: -o: missing closing quotation mark",
     })
-    void whatSshRefusesIsRefused(String word, String message) {
+    void invalidArgumentsAreRejected(String word, String message) {
         assertThatThrownBy(() -> parse(word))
                 .isInstanceOf(SshConfigException.class)
                 .hasMessage(message);
     }
 
     @Test
-    void unknownSettingsMayBeIgnored() throws Exception {
+    void unknownSettingsCanBeIgnored() throws Exception {
         assertThat(settings("-oIgnoreUnknown=use*", "-oUseKeychain=yes")).containsExactly("ignoreunknown use*");
-        assertThatThrownBy(() -> parse("-J", "a", "-J", "b")).hasMessageContaining("write one -J a,b");
+        assertThatThrownBy(() -> parse("-J", "a", "-J", "b")).hasMessageContaining("list multiple hops as -J a,b");
     }
 
     @Test
-    void operandsAreTheHostAndItsCommand() throws Exception {
+    void operandsAreHostAndCommand() throws Exception {
         SshArguments read = parse("-q", "ops@gate", "-p", "22", "nc", "-w", "3");
         assertThat(read.operands()).containsExactly("ops@gate", "nc", "-w", "3");
         assertThat(read.settings()).hasSize(1);
@@ -123,7 +123,7 @@ class SshArgumentsTest {
         nc -X connect -x proxy:3128 %h %p                  |
         ssh gate                                           |
         """)
-    void aProxyCommandMayBeAJumpHost(String command, String jump) throws Exception {
+    void sshProxyCommandBecomesJumpHost(String command, String jump) throws Exception {
         SshEnvironment environment = environment();
         Surroundings around = new Surroundings(
                 environment, (name, family) -> false, new MatchCommands(environment, Duration.ZERO), x -> {});

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
-/** Any configuration of ssh gives settings that can be used, or a mistake with its place. Nothing is run, no file included. */
+/**
+ * Any ssh configuration yields usable settings or an error with its location. No command is run and no file is
+ * included.
+ */
 public final class SshConfigFuzz {
 
     private static final Pattern INCLUDE = Pattern.compile("(?i)include");
@@ -33,7 +36,7 @@ public final class SshConfigFuzz {
     public static void fuzzerTestOneInput(byte[] data) throws IOException, InterruptedException {
         String text = INCLUDE.matcher(new String(data, ISO_8859_1)).replaceAll("");
         Path file = Files.writeString(HOME.resolve("config"), text, ISO_8859_1);
-        // No command of a Match exec can be run without a shell.
+        // Without a shell, Match exec cannot run any command.
         SshEnvironment environment = new SshEnvironment(HOME, "me", name -> Optional.of("/nonexistent"));
         Surroundings around = new Surroundings(
                 environment,
@@ -45,10 +48,12 @@ public final class SshConfigFuzz {
                 HostSettings settings = SshConfig.read(List.of(file), around)
                         .resolve(new Destination(
                                 host, Optional.empty(), OptionalInt.empty(), SshArguments.NONE, List.of(file)));
-                require(settings.port() > 0 && settings.port() < 65_536, "a port is one");
-                require(!settings.host().isBlank() && !settings.host().startsWith("-"), "a host is no option");
+                require(settings.port() > 0 && settings.port() < 65_536, "the port is valid");
+                require(
+                        !settings.host().isBlank() && !settings.host().startsWith("-"),
+                        "the host name does not look like an option");
             } catch (SshConfigException e) {
-                require(e.getMessage() != null && !e.getMessage().isBlank(), "a mistake is told");
+                require(e.getMessage() != null && !e.getMessage().isBlank(), "an error has a message");
             }
         }
     }

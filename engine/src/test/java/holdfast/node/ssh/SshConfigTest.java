@@ -28,7 +28,7 @@ class SshConfigTest {
     private final List<String> notices = new ArrayList<>();
     private final Map<String, String> variables = new LinkedHashMap<>();
 
-    /** The name service: what it knows, and what it was asked. */
+    /** The fake resolver: the names that it knows, and the names that were looked up. */
     private final Set<String> names = new HashSet<>();
 
     private final List<String> asked = new ArrayList<>();
@@ -40,7 +40,7 @@ class SshConfigTest {
     }
 
     @Test
-    void theFirstValueWinsAndPatternsSelect() throws Exception {
+    void firstValueWinsAndPatternsSelectHosts() throws Exception {
         HostSettings pve1 = resolve("pve1", """
             # a comment
             Host pve* !pve9
@@ -66,7 +66,7 @@ class SshConfigTest {
     }
 
     @Test
-    void theCommandLineWins() throws Exception {
+    void commandLineOverridesFile() throws Exception {
         write("config", "User file\nPort 1\nMatch user given\n HostName matched\n");
         HostSettings settings = configs().resolve(target("h", OptionalInt.of(7), Optional.of("given")));
         assertThat(settings.user()).isEqualTo("given");
@@ -88,11 +88,11 @@ class SshConfigTest {
     }
 
     @Test
-    void filesThatIncludeEachOtherAreAnError() throws Exception {
+    void recursiveIncludeIsError() throws Exception {
         write("config", "Include config");
         assertThatThrownBy(this::configs)
                 .isInstanceOf(SshConfigException.class)
-                .hasMessageContaining("more than 16 files include each other");
+                .hasMessageContaining("Include is nested more than 16 levels deep");
     }
 
     @Test
@@ -113,7 +113,7 @@ class SshConfigTest {
     }
 
     @Test
-    void tokensStandForWhatSshSays() throws Exception {
+    void tokensExpandAsInSsh() throws Exception {
         String text = """
             Host pve1
               HostName PVE1.example.com
@@ -137,7 +137,7 @@ class SshConfigTest {
     }
 
     @Test
-    void shortNamesBecomeFullOnes() throws Exception {
+    void hostNamesAreCanonicalized() throws Exception {
         names.add("pve1.b.example.");
         String text = """
             Host pve1
@@ -166,11 +166,11 @@ class SshConfigTest {
         assertThat(resolve("pve1", "ProxyJump gate\n" + text).host()).isEqualTo("pve1");
         assertThat(asked).isEmpty();
         assertThatThrownBy(() -> resolve("pve2", "CanonicalizeFallbackLocal no\n" + text))
-                .hasMessageContaining("pve2 is found in none of the CanonicalDomains");
+                .hasMessageContaining("could not resolve host pve2 in any of the CanonicalDomains");
     }
 
     @Test
-    void argumentsWinOverTheFilesAndLoseAgainstTheTarget() throws Exception {
+    void targetOverridesArgumentsWhichOverrideFiles() throws Exception {
         write("config", "Port 1\nUser file\nHostKeyAlias file\nProxyJump file\n");
         write("other", "Host a\n HostName other\nHost *\n Port 2\n");
         SshConfigs configs = configs();
@@ -202,10 +202,10 @@ class SshConfigTest {
                 .extracting(HostSettings::port)
                 .containsExactly(2);
         for (Map.Entry<String, String> mistake : Map.of(
-                        "pve9", "ssh would take 'pve9' for the host",
-                        "-Wa:22", "-W makes ssh forward, not log in",
+                        "pve9", "ssh would treat 'pve9' as the destination host",
+                        "-Wa:22", "-W makes ssh forward a connection instead of running commands",
                         "-F/nowhere/config", "-F: file not found: /nowhere/config",
-                        "-p0", "ssh arguments: -p: port is a number from 1 to 65535, not 0")
+                        "-p0", "ssh arguments: -p: port must be a number from 1 to 65535, not 0")
                 .entrySet()) {
             assertThatThrownBy(() -> configs.resolve(target("a", mistake.getKey())))
                     .hasMessageContaining(mistake.getValue());
@@ -213,7 +213,7 @@ class SshConfigTest {
     }
 
     @Test
-    void argumentsWithASecretAreNotQuoted() throws Exception {
+    void secretArgumentsAreNotShown() throws Exception {
         write("config", "Port 1\n");
         for (List<String> words : List.of(
                 List.of("s3cret"), List.of("-p", "s3cret"), List.of("-F", "/s3cret"), List.of("-o", "s3cret=1"))) {
@@ -232,7 +232,7 @@ class SshConfigTest {
                     SshOptions.of(new SshEnvironment(home, "me", name -> Optional.empty()), notices::add))) {
                 assertThatThrownBy(() -> connector.open(target, phase -> {}))
                         .hasMessage(
-                                "ssh arguments: invalid options; something secret went into them, so they are not shown");
+                                "ssh arguments: invalid options; details are hidden because the arguments contain a secret");
             }
         }
         Target missing = new Target(
@@ -249,11 +249,11 @@ class SshConfigTest {
         configs().resolve(missing);
         assertThat(notices)
                 .containsExactly(
-                        "ssh arguments: some options are ignored; something secret went into them, so they are not shown");
+                        "ssh arguments: some options are ignored; details are hidden because the arguments contain a secret");
     }
 
     @Test
-    void anUncheckedHostIsLookedUpInTheUsualFiles() throws Exception {
+    void disabledHostKeyCheckingFallsBackToDefaultFiles() throws Exception {
         Path nowhere = Path.of("/dev/null");
         assertThat(resolve("a", "UserKnownHostsFile /dev/null").userKnownHosts())
                 .containsExactly(nowhere);
@@ -263,7 +263,7 @@ class SshConfigTest {
     }
 
     @Test
-    void commandsDecideWhatMatches() throws Exception {
+    void matchExecSelectsBlockAndRunsOnce() throws Exception {
         Path runs = home.resolve("runs");
         String text = """
             Match originalhost a exec "echo %%n %%h %%p %%r >> %s; echo shown; exec cat"
@@ -285,7 +285,7 @@ class SshConfigTest {
     }
 
     @Test
-    void noNameBecomesACommand() throws Exception {
+    void hostAndUserNamesCannotInjectCommands() throws Exception {
         Path proof = home.resolve("proof");
         write("config", "Match exec \"true %n %r\"\n User matched\n");
         SshConfigs configs = configs();
@@ -294,7 +294,7 @@ class SshConfigTest {
         }
         for (String bad : List.of("a;touch " + proof, "a|b", "-l", "a -b", "a\\")) {
             assertThatThrownBy(() -> configs.resolve(target("a", OptionalInt.empty(), Optional.of(bad))))
-                    .hasMessageEndingWith("is not a user's name");
+                    .hasMessageEndingWith("is not a valid user name");
         }
         assertThat(configs.resolve(target("a", OptionalInt.empty(), Optional.of("EXAMPLE\\ops")))
                         .user())
@@ -303,25 +303,25 @@ class SshConfigTest {
     }
 
     @Test
-    void aCommandThatDoesNotEndIsAMistake() throws Exception {
+    void matchExecTimeoutIsError() throws Exception {
         write("config", "Match exec \"sleep 60\"\n User x\n");
         limit = Duration.ofMillis(200);
         SshConfigs configs = configs();
         for (String host : List.of("a", "b")) {
             assertThatThrownBy(() -> configs.resolve(target(host)))
-                    .hasMessageContaining("config:1: match exec did not finish within 0.2 s");
+                    .hasMessageContaining("config:1: match exec timed out after 0.2 s");
         }
     }
 
     @Test
-    void switchingHostKeyChecksOffIsNotHonoured() throws Exception {
+    void strictHostKeyCheckingNoIsIgnored() throws Exception {
         assertThat(resolve("a", "StrictHostKeyChecking no").hostKeys()).isEmpty();
-        assertThat(notices).singleElement().asString().contains("config:1: StrictHostKeyChecking no is not honoured");
+        assertThat(notices).singleElement().asString().contains("config:1: ignoring 'StrictHostKeyChecking no'");
         assertThat(resolve("a", "StrictHostKeyChecking yes").hostKeys()).hasValue(HostKeys.STRICT);
     }
 
     @Test
-    void jumpHostsComeInOrder() throws Exception {
+    void jumpHostsAreResolvedInOrder() throws Exception {
         write("config", """
             Host target
               ProxyJump me@a:2200,ssh://b
@@ -343,26 +343,27 @@ class SshConfigTest {
         write("config", "Host a\n ProxyJump b\nHost b\n ProxyJump a\n");
         SshConfigs circle = configs();
         HostSettings a = circle.resolve(target("a"));
-        assertThatThrownBy(() -> JumpHosts.chain(a, circle)).hasMessageContaining("in a circle");
+        assertThatThrownBy(() -> JumpHosts.chain(a, circle)).hasMessageContaining("contains a loop");
     }
 
     @Test
-    void mistakesNameFileAndLine() {
+    void errorsIncludeFileAndLine() {
         for (Map.Entry<String, String> mistake : List.of(
-                Map.entry("Port 99999", "port is a number from 1 to 65535, not 99999"),
-                Map.entry("IdentitiesOnly maybe", "identitiesonly is yes or no, not maybe"),
-                Map.entry("HostName \"x", "a quotation mark is not closed"),
-                Map.entry("Match", "needs a criterion"),
+                Map.entry("Port 99999", "port must be a number from 1 to 65535, not 99999"),
+                Map.entry("IdentitiesOnly maybe", "identitiesonly must be yes or no, not maybe"),
+                Map.entry("HostName \"x", "missing closing quotation mark"),
+                Map.entry("Match", "requires a criterion"),
                 Map.entry("Match planet earth", "unknown criterion: planet"),
-                Map.entry("Match host", "host needs a value"),
-                Map.entry("Match localnetwork 999.0.2.0/24", "a list such as 192.0.2.0/24, not 999.0.2.0/24"),
-                Map.entry("IdentityFile a\0b", "a NUL character stands there"),
-                Map.entry("Match localnetwork example.com", "a list such as 192.0.2.0/24, not example.com"),
+                Map.entry("Match host", "host requires a value"),
+                Map.entry(
+                        "Match localnetwork 999.0.2.0/24", "a list of networks such as 192.0.2.0/24, not 999.0.2.0/24"),
+                Map.entry("IdentityFile a\0b", "the line contains a NUL character"),
+                Map.entry("Match localnetwork example.com", "a list of networks such as 192.0.2.0/24, not example.com"),
                 Map.entry("IdentityFile ~other/key", "another user's home directory"),
-                Map.entry("HostName %q", "knows %h and %% only, not %q"),
+                Map.entry("HostName %q", "supports only the tokens %h and %%, not %q"),
                 Map.entry("IdentityFile ${NO_SUCH}", "refers to the environment variable NO_SUCH, which is not set"),
                 Map.entry("ProxyJump x:y:z", "'x:y:z' is not in the form [user@]host[:port]"),
-                Map.entry("User", "user needs a value"))) {
+                Map.entry("User", "user requires a value"))) {
             assertThatThrownBy(() -> resolve("h", "# first line\n" + mistake.getKey()))
                     .isInstanceOf(SshConfigException.class)
                     .hasMessageContaining(".ssh/config:2: ")
@@ -385,7 +386,7 @@ class SshConfigTest {
     }
 
     @Test
-    void aFileThatOthersMayWriteIsRefused() throws Exception {
+    void groupWritableFileIsRejected() throws Exception {
         write("config", "User x");
         Files.setPosixFilePermissions(
                 home.resolve(".ssh/config"), java.nio.file.attribute.PosixFilePermissions.fromString("rw-rw-r--"));

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Waiting for one of our own tunnels is never a node's trouble, and never for ever. */
+/** Waiting for a free tunnel is never reported as a node failure and never blocks indefinitely. */
 @Timeout(30)
 final class TunnelsTest {
 
@@ -24,7 +24,7 @@ final class TunnelsTest {
     private final AtomicLong now = new AtomicLong();
     private final Tunnels tunnels = new Tunnels(now::get);
 
-    /** As many as may begin their login now. */
+    /** Starts as many logins as are currently allowed. */
     private List<Tunnels.Turn> begin() {
         List<Tunnels.Turn> all = free();
         all.forEach(turn -> turn.reached(Phase.CONNECT));
@@ -38,7 +38,7 @@ final class TunnelsTest {
                 .toList();
     }
 
-    /** As many as may be in. */
+    /** Opens as many connections as are allowed. */
     private List<Tunnels.Turn> fill() {
         List<Tunnels.Turn> all = new ArrayList<>();
         for (List<Tunnels.Turn> some = begin(); !some.isEmpty(); some = begin()) {
@@ -48,7 +48,9 @@ final class TunnelsTest {
         return all;
     }
 
-    /** How many were in at each of so many times that all came and went. */
+    /**
+     * Returns the number of concurrent connections in each of {@code count} rounds of opening and closing all of them.
+     */
     private List<Integer> rounds(int count) {
         List<Integer> sizes = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -72,13 +74,13 @@ final class TunnelsTest {
     }
 
     @Test
-    void moreAreInAsVisitsEndButFewLogInAtATime() {
+    void connectionLimitGrowsButLoginLimitStaysLow() {
         assertThat(rounds(7)).containsExactly(10, 20, 40, 80, 160, Tunnels.MOST, Tunnels.MOST);
         assertThat(begin()).hasSize(Tunnels.FEW);
     }
 
     @Test
-    void whoWaitsGetsOneAndNeverTooMany() throws Exception {
+    void waitersGetFreedSlotsWithinLimit() throws Exception {
         List<Tunnels.Turn> first = begin();
         List<FutureTask<Tunnels.Turn>> all = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -93,14 +95,14 @@ final class TunnelsTest {
     }
 
     @Test
-    void deadHostsKeepNobodyFromLoggingIn() {
+    void unreachableHostsDoNotBlockLogins() {
         begin();
         now.addAndGet(Tunnels.SLOW.toNanos());
         assertThat(rounds(2)).containsExactly(10, 20);
     }
 
     @Test
-    void whoWaitsForAPasswordOrAPassphraseIsNotTakenForDead() {
+    void loginWaitingForPromptIsNotConsideredDead() {
         Tunnels.Turn first = free().getFirst();
         first.reached(Phase.CONNECT);
         first.reached(Phase.AUTHENTICATE);
@@ -109,7 +111,7 @@ final class TunnelsTest {
     }
 
     @Test
-    void loginsBehindOthersAnswersAreNotTakenForDeadAndMakeThemFewer() {
+    void loginsSlowedByOtherTrafficReduceLimit() {
         rounds(3);
         List<Tunnels.Turn> before = begin();
         before.forEach(Tunnels.Turn::loggedIn);
@@ -124,7 +126,7 @@ final class TunnelsTest {
     }
 
     @Test
-    void whoIsRefusedAmongManyIsTriedAmongFew() throws Exception {
+    void connectionRefusedUnderLoadIsRetriedAtLowLoad() throws Exception {
         rounds(2);
         List<Tunnels.Turn> all = fill();
         all.getLast().leave();
@@ -138,9 +140,9 @@ final class TunnelsTest {
         assertThat(again.get().refused()).isFalse();
     }
 
-    /** A fix holds a node's session while it proves itself through a new one. */
+    /** A fix keeps its session open while it verifies the change over a new one. */
     @Test
-    void whoCannotWaitGoesInAndFewOthersUntilAllHaveLeft() throws InterruptedException {
+    void urgentLoginBypassesLimitAndThrottlesOthers() throws InterruptedException {
         rounds(2);
         List<Tunnels.Turn> all = fill();
         Tunnels.Turn proof = tunnels.enterUrgently();
@@ -152,7 +154,7 @@ final class TunnelsTest {
     }
 
     @Test
-    void fewOfThoseLogInAtATimeAndNoneWaitsForADeadHost() throws Exception {
+    void urgentLoginsAreLimitedButNotBlockedByDeadHosts() throws Exception {
         for (int i = 0; i < Tunnels.FEW; i++) {
             tunnels.enterUrgently().reached(Phase.CONNECT);
         }
@@ -162,10 +164,10 @@ final class TunnelsTest {
     }
 
     @Test
-    void whereAllStandStillOneMoreGoesIn() throws InterruptedException {
+    void stallAdmitsOneMoreConnection() throws InterruptedException {
         fill();
         now.addAndGet(STANDSTILL.toNanos());
         tunnels.enter(STANDSTILL).leave();
-        assertThat(begin()).as("those that began are still in").isEmpty();
+        assertThat(begin()).as("the earlier connections are still open").isEmpty();
     }
 }

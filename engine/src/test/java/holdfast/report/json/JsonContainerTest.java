@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Stored histories are chained by digests of these texts: each byte is that of Jackson's mapper, which wrote them before. */
+/**
+ * Stored histories are chained by digests of this output, so it must match Jackson's mapper, which wrote it before,
+ * byte for byte.
+ */
 final class JsonContainerTest {
 
     private static final String[] TEXTS = {
@@ -19,7 +22,7 @@ final class JsonContainerTest {
     };
 
     @Test
-    void theTextIsThatOfAMapper() {
+    void outputMatchesJacksonMapper() {
         Property.tries(200).forAll(Gen.longs(), seed -> {
             ObjectNode tree = JsonReader.MAPPER.createObjectNode();
             fill(tree, new Random(seed), 0);
@@ -84,7 +87,7 @@ final class JsonContainerTest {
     }
 
     @Test
-    void nothingIsAddedToWhatHasEnded() {
+    void writingToClosedContainerFails() {
         assertThatThrownBy(() -> JsonContainer.text(json -> {
                     JsonObject first = json.putObject("first");
                     json.putNull("second");
