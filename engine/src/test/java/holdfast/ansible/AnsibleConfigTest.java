@@ -76,9 +76,9 @@ final class AnsibleConfigTest {
         assertThat(read("[defaults]\nhost_key_checking = True\n").uncheckedHostKeys())
                 .isEmpty();
         assertThat(read("[defaults]\nhost_key_checking = False\n").uncheckedHostKeys())
-                .contains("host_key_checking of " + dir.resolve("ansible.cfg"));
+                .contains("host_key_checking in " + dir.resolve("ansible.cfg"));
         assertThat(read("[ssh_connection]\nhost_key_checking = no\n").uncheckedHostKeys())
-                .contains("host_key_checking of " + dir.resolve("ansible.cfg"));
+                .contains("host_key_checking in " + dir.resolve("ansible.cfg"));
         environment.put("ANSIBLE_HOST_KEY_CHECKING", "0");
         assertThat(read("[defaults]\nhost_key_checking = True\n").uncheckedHostKeys())
                 .contains("ANSIBLE_HOST_KEY_CHECKING");
@@ -211,7 +211,7 @@ final class AnsibleConfigTest {
                 .extracting(AnsibleConfig.VaultId::file)
                 .containsExactly(dir.resolve(".v"), dir.resolve("lab.pw"), Path.of("/home/me/prod.pw"));
         assertThatThrownBy(() -> read("[defaults]\nremote_user ops\n"))
-                .hasMessageStartingWith(dir + "/ansible.cfg:2:1: \"remote_user ops\" is no setting");
+                .hasMessageStartingWith(dir + "/ansible.cfg:2:1: \"remote_user ops\" is not a valid setting");
     }
 
     @Test

@@ -53,9 +53,9 @@ final class VaultTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "$ANSIBLE_VAULT;1.1;AES256 | contains corrupt ansible-vault data",
-                "$ANSIBLE_VAULT;1.1;AES256 zz | contains corrupt ansible-vault data",
-                "$ANSIBLE_VAULT;1.1;AES256 3031 | contains corrupt ansible-vault data",
+                "$ANSIBLE_VAULT;1.1;AES256 | is encrypted with ansible-vault but is corrupt",
+                "$ANSIBLE_VAULT;1.1;AES256 zz | is encrypted with ansible-vault but is corrupt",
+                "$ANSIBLE_VAULT;1.1;AES256 3031 | is encrypted with ansible-vault but is corrupt",
                 "$ANSIBLE_VAULT;1.0;AES 3031 | is encrypted with the unsupported cipher AES: re-encrypt it with ansible-vault rekey",
                 "hunter2 | is marked as encrypted but has no valid ansible-vault header",
             })

@@ -92,7 +92,7 @@ final class CopyReaderTest {
                 .hasMessageContaining("not a valid tar.gz archive");
         assertThatThrownBy(() -> read(new SomeCopy().bytes("holdfast.backup/2\n\n")))
                 .hasMessageContaining("created by a newer holdfast (holdfast.backup/2)");
-        assertThatThrownBy(() -> read(new SomeCopy().bytes("hello\n"))).hasMessageContaining("not a holdfast backup");
+        assertThatThrownBy(() -> read(new SomeCopy().bytes("hello\n"))).hasMessageContaining("not a holdfast manifest");
     }
 
     private static String content(byte[] file) {

@@ -165,7 +165,7 @@ class ComparisonTest {
         assertThat(found.strangers()).singleElement().satisfies(stranger -> {
             assertThat(stranger.reason()).isEqualTo(Reason.OTHER_CLUSTER);
             assertThat(stranger.cluster()).isEqualTo("lab");
-            assertThat(stranger.message()).contains("in cluster edge", "the 2 others of its group lab");
+            assertThat(stranger.message()).contains("in cluster edge", "the 2 other hosts in group lab");
         });
     }
 

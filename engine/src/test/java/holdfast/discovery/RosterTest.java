@@ -180,8 +180,9 @@ class RosterTest {
         assertThat(roster.entries().get(1).address()).isEmpty();
         assertThat(roster.entries().get(1).rings()).containsExactly("", "");
         assertThat(roster.doubts())
-                .anySatisfy(doubt ->
-                        assertThat(doubt).contains("left out", "$(reboot)").doesNotContain("\u001b"));
+                .anySatisfy(doubt -> assertThat(doubt)
+                        .contains("skipped members", "$(reboot)")
+                        .doesNotContain("\u001b"));
     }
 
     @Test
@@ -190,7 +191,7 @@ class RosterTest {
         assertThat(read())
                 .isInstanceOfSatisfying(
                         Reading.Unknown.class,
-                        unknown -> assertThat(unknown.why()).contains("5000 members", "384 at most"));
+                        unknown -> assertThat(unknown.why()).contains("5000 members", "at most 384"));
     }
 
     @Test

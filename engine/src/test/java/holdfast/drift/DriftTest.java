@@ -118,7 +118,7 @@ class DriftTest {
                 "");
         assertThat(drift.differences().stream().map(difference -> difference.kind() + " " + difference.where()))
                 .containsExactly("NEW pve2", "NEW cluster young", "GONE pve1", "GONE cluster old");
-        assertThat(drift.differences().get(0).message()).isEqualTo("1 of its checks fails");
+        assertThat(drift.differences().get(0).message()).isEqualTo("1 failed check");
     }
 
     /** Only the members know the cluster name, and they are already reported as unreachable. */
@@ -203,7 +203,7 @@ class DriftTest {
         assertThat(drift.any()).isFalse();
         assertThat(drift.remarks())
                 .containsExactly(
-                        "the earlier run did not include new.check, of which 1 fails",
+                        "the earlier run did not include new.check (1 failure in this run)",
                         "this run did not include old.check");
     }
 
@@ -259,7 +259,7 @@ class DriftTest {
         Drift drift = Drift.between(before, after, "");
         assertThat(drift.differences().stream().map(one -> one.kind() + " " + one.subject()))
                 .containsExactly("FAILING b", "CHANGED b");
-        assertThat(drift.differences().get(1).message()).isEqualTo("in no cluster, and was in cluster lab before");
+        assertThat(drift.differences().get(1).message()).isEqualTo("now standalone (before: in cluster lab)");
     }
 
     @Test

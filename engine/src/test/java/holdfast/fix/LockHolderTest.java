@@ -19,7 +19,7 @@ final class LockHolderTest {
     void activeRunIsReportedWithItsAge() {
         assertThat(LockHolder.explain("alive", HOLDER))
                 .isEqualTo(
-                        "run 20261122T045259Z-a1b2c3 of eve on desk has held the lock on this node since 2026-11-22T04:52:59Z (60 s ago); wait for it to finish");
+                        "run 20261122T045259Z-a1b2c3 by eve on desk has held the lock on this node since 2026-11-22T04:52:59Z (60 s ago); wait for it to finish");
     }
 
     @Test
@@ -48,7 +48,7 @@ final class LockHolderTest {
     @Test
     void nodeOutputIsSanitizedAndInvalidTimeIsOmitted() {
         assertThat(LockHolder.explain("alive", "@holder operator=\u001b[2Jeve\n@holder since=soon\n@now later\n"))
-                .isEqualTo("run ? of \\x1b[2Jeve on ? has held the lock on this node; wait for it to finish");
+                .isEqualTo("run ? by \\x1b[2Jeve on ? has held the lock on this node; wait for it to finish");
         assertThat(LockHolder.explain("alive", "@holder since=200\n@now 100\n")).contains("(0 s ago)");
     }
 }

@@ -174,7 +174,8 @@ final class StepsTest {
     void repeatedRunAndFullDiskAreReported() throws IOException {
         sh(lock(RUN));
         assertThat(sh(lock(RUN)).output())
-                .startsWith("@failed busy run %s has been on this machine already, by another name".formatted(RUN));
+                .startsWith(
+                        "@failed busy run %s already reached this machine under another inventory name".formatted(RUN));
         assertThat(state(RUN).resolve("holder")).exists();
         Path full = Files.writeString(node.resolve("bin/mkdir"), """
             #!/bin/sh
@@ -195,7 +196,8 @@ final class StepsTest {
         Said second = sh(lock(OTHER));
         assertThat(second.exit()).as(second.output()).isZero();
         assertThat(second.output())
-                .contains("@note run %s died before it changed anything; its lock is taken over".formatted(RUN));
+                .contains("@note took over the lock of run %s, which was interrupted before it changed anything"
+                        .formatted(RUN));
         assertThat(base().resolve("lock")).content().contains("run=" + OTHER);
     }
 
@@ -219,7 +221,7 @@ final class StepsTest {
         assertThat(base().resolve("lock")).doesNotExist();
         Files.createLink(base().resolve("lock"), state(RUN).resolve("holder"));
         Said second = sh(lock(OTHER));
-        assertThat(second.output()).contains("@note the lock of run %s was left behind".formatted(RUN));
+        assertThat(second.output()).contains("@note took over the stale lock of finished run %s".formatted(RUN));
         assertThat(second.exit()).isZero();
     }
 
@@ -246,7 +248,8 @@ final class StepsTest {
     void stateDirectoryWithScanHistoryIsRejected() throws Exception {
         Files.createDirectories(base());
         Files.writeString(base().resolve("history.db"), "");
-        assertThat(sh(lock(RUN)).output()).contains("@failed io ", "'holdfast schedule install' on this node moves it");
+        assertThat(sh(lock(RUN)).output())
+                .contains("@failed io ", "run 'holdfast schedule install' on this node to move it");
     }
 
     /** Ten concurrent runs, with and without a stale lock. */
@@ -410,7 +413,8 @@ final class StepsTest {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         Said said = sh(
                 lock(RUN).call("unless_sealed_abandon").call("keep", number(0), file.toString(), digest("planned\n")));
-        assertThat(said.output()).contains("@failed changed %s was changed since it was planned".formatted(file));
+        assertThat(said.output())
+                .contains("@failed changed %s has been modified since the plan was created".formatted(file));
         assertThat(state(RUN)).doesNotExist();
         assertThat(base().resolve("lock")).doesNotExist();
 
@@ -429,7 +433,7 @@ final class StepsTest {
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("b\n"));
         Files.writeString(file, "by hand\n");
-        assertThat(rollback(RUN).output()).contains("@note %s was edited manually else meanwhile".formatted(file));
+        assertThat(rollback(RUN).output()).contains("@note %s was modified outside this run".formatted(file));
         assertThat(file).content().isEqualTo("a\n");
         assertThat(state(RUN).resolve("files/000/superseded")).content().isEqualTo("by hand\n");
     }
@@ -466,7 +470,8 @@ final class StepsTest {
             assertThat(file).content().isEqualTo("b\n");
         } else {
             assertThat(outcome).isEqualTo("undone");
-            assertThat(confirmed.output()).contains("@failed undone the timer on the node has put everything back");
+            assertThat(confirmed.output())
+                    .contains("@failed undone the rollback timer expired and the node has rolled back");
             assertThat(undone.output()).contains("@outcome undone");
             assertThat(file).content().isEqualTo("a\n");
         }
@@ -543,7 +548,7 @@ final class StepsTest {
         put(OTHER, 0, file, Optional.of("b\n"));
         assertThat(sh(script(OTHER).call("confirm")).output()).contains("@outcome confirmed");
         assertThat(rollback(RUN, mode).output())
-                .contains("@note run %s came after this one: nothing is put back".formatted(OTHER));
+                .contains("@note run %s followed this run: nothing was rolled back".formatted(OTHER));
         assertThat(file).content().isEqualTo("b\n");
         assertThat(sh(script(RUN).call("status")).output()).contains("@outcome undone", "@later " + OTHER);
     }
@@ -556,7 +561,7 @@ final class StepsTest {
         Files.writeString(state(RUN).resolve("rollback"), "rm -f %s\n".formatted(file));
         Said prepared = prepare(OTHER, file);
         assertThat(prepared.output())
-                .contains("@note run %s had left its unit for the next boot enabled: removed".formatted(RUN));
+                .contains("@note removed the boot-time rollback unit that run %s left enabled".formatted(RUN));
         assertThat(unit).doesNotExist();
         assertThat(unit.resolveSibling("multi-user.target.wants")).isEmptyDirectory();
         put(OTHER, 0, file, Optional.of("b\n"));
@@ -588,7 +593,7 @@ final class StepsTest {
         Files.writeString(two, "by hand\n");
         Said said = rollback(RUN, "--anyway");
         assertThat(said.output())
-                .contains("@left-alone %s was changed since this run".formatted(two), "@outcome incomplete");
+                .contains("@left-alone %s has been modified since this run".formatted(two), "@outcome incomplete");
         assertThat(said.exit()).isEqualTo(1);
         assertThat(one).content().isEqualTo("a\n");
         assertThat(two).content().isEqualTo("by hand\n");
@@ -620,7 +625,7 @@ final class StepsTest {
         sh(script(RUN).call("activate", "10"));
         assertThat(service).doesNotExist();
         assertThat(rollback(RUN).output())
-                .contains("@note pve-firewall.service had stopped and was started again", "@outcome undone");
+                .contains("@note pve-firewall.service had stopped and was restarted", "@outcome undone");
         assertThat(service).exists();
     }
 
@@ -633,7 +638,7 @@ final class StepsTest {
         sh(script(RUN).call("activate", "10"));
         Path broken = Files.createFile(node.resolve("pve-firewall.service.broken"));
         assertThat(sh(script(RUN).call("confirm")).output())
-                .contains("@failed service it has stopped, and does not start again: pve-firewall.service");
+                .contains("@failed service a service stopped and failed to restart: pve-firewall.service");
         assertThat(rollback(RUN).output()).contains("@failed-to-start pve-firewall.service", "@outcome incomplete");
         Files.delete(broken);
         assertThat(rollback(RUN).output()).contains("@outcome undone");
@@ -653,7 +658,7 @@ final class StepsTest {
         assertThat(sh(script(RUN).callWithScript("true", "perform", "000", "10", "load the rules", ""))
                         .output())
                 .contains("@performed");
-        assertThat(rollback(RUN).output()).contains("@outcome undone").doesNotContain("started again");
+        assertThat(rollback(RUN).output()).contains("@outcome undone").doesNotContain("was restarted");
         assertThat(service).doesNotExist();
     }
 

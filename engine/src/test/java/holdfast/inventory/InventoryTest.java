@@ -287,7 +287,10 @@ final class InventoryTest {
         write("group_vars/all/main.yml", "ansible_user: ops\n");
         Inventory inventory = load("h.ini");
 
-        assertThat(inventory.notices()).singleElement().asString().startsWith("not read: ");
+        assertThat(inventory.notices())
+                .singleElement()
+                .asString()
+                .startsWith("skipped " + dir.resolve("group_vars/all/vault.yml"));
         assertThat(inventory.hosts().getFirst().access().user()).contains("ops");
     }
 

@@ -81,7 +81,7 @@ final class PatternsTest {
                 "b[1] | `--limit: no host or group matches \"b\"; did you mean \"b1\"?`",
                 "prod:&eu,c1 | `--limit: no host or group matches \"prod:&eu\": do not mix colons and commas as separators`",
                 "prod[3] | `--limit: \"prod[3]\" is out of range: prod has 3 hosts, [0] to [2]`",
-                "none | `--limit: the group none has no hosts`",
+                "none | `--limit: group none has no hosts`",
                 "~[ | `--limit: \"~[\" is not a valid regular expression: Unclosed character class`",
                 "prod:! | `--limit: empty pattern: \"!\" and \"&\" must be followed by a name`",
             })

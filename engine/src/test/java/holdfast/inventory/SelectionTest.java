@@ -54,10 +54,10 @@ final class SelectionTest {
             delimiter = '|',
             value = {
                 "{ansible_connection: winrm} | h.yml:9:37: ansible_connection must be ssh or local, not \"winrm\"",
-                "{ansible_host: '{{ gone }}'} | h.yml:9:31: ansible_host is a template with the undefined variable gone",
+                "{ansible_host: '{{ gone }}'} | h.yml:9:31: ansible_host is a template that refers to the undefined variable gone",
                 "{ansible_host: 'ENC[AES256_GCM,data:x]'} | h.yml:9:31: ansible_host is encrypted with SOPS, which is not supported: use a plain-text value",
-                "{ansible_port: 22, ansible_port: 23} | h.yml:9:35: the key \"ansible_port\" is listed twice: first on line 9",
-                "{ansible_host: 192.0.2.1}\\n        other: {ansible_host: 192.0.2.2} | h.yml:10:9: the key \"other\" is listed twice: first on line 9",
+                "{ansible_port: 22, ansible_port: 23} | h.yml:9:35: duplicate key \"ansible_port\": first defined on line 9",
+                "{ansible_host: 192.0.2.1}\\n        other: {ansible_host: 192.0.2.2} | h.yml:10:9: duplicate key \"other\": first defined on line 9",
             })
     void unusableHostDoesNotAffectOthers(String vars, String why) throws IOException {
         Inventory inventory = load(FLEET.formatted(vars.replace("\\n", "\n")));
@@ -85,7 +85,7 @@ final class SelectionTest {
                 "{ansible_port: x} | h.yml:9:31: ansible_port must be a number",
                 "{holdfast: {sshd: {rootlogin: no}}} | h.yml:9:35: unknown key holdfast.sshd.rootlogin",
                 "\\n        'a b': | h.yml:10:9: \"a b\" must be a host name",
-                "{holdfast: {profile: baseline, profile: enhanced}} | h.yml:9:47: the key \"profile\" is listed twice",
+                "{holdfast: {profile: baseline, profile: enhanced}} | h.yml:9:47: duplicate key \"profile\"",
             })
     void hostErrorIsReportedOnlyIfHostIsSelected(String vars, String why) throws IOException {
         Inventory inventory = load(FLEET.formatted(vars.replace("\\n", "\n")));
@@ -181,8 +181,7 @@ final class SelectionTest {
         Inventory inventory = load("all: {children: {prod: {hosts: {a: , b: }}, canary: {%s}}}".formatted(canary));
 
         assertThat(catchThrowableOfType(ProblemsException.class, () -> inventory.select(pattern)))
-                .hasMessageMatching(
-                        "(?s).*h.yml:1:\\d+: (\"host\" is not a valid group key|the key .* is listed twice).*");
+                .hasMessageMatching("(?s).*h.yml:1:\\d+: (\"host\" is not a valid group key|duplicate key).*");
         assertThat(inventory.select("prod:!a")).hasSize(1);
     }
 
@@ -194,7 +193,7 @@ final class SelectionTest {
         assertThat(inventory.notices())
                 .singleElement()
                 .asString()
-                .endsWith("the key \"app\" is listed twice: first on line 9; using the last value");
+                .endsWith("duplicate key \"app\": first defined on line 9; using the last value");
     }
 
     @Test
@@ -286,7 +285,7 @@ final class SelectionTest {
 
         assertThat(host.access().host()).isEmpty();
         assertThat(host.unusable().orElse(""))
-                .endsWith("ansible_host needs %s, which is only defined when Ansible runs"
+                .endsWith("ansible_host depends on %s, which is only defined when Ansible runs"
                         .formatted(
                                 expression.equals("way")
                                         ? "hostvars"
@@ -556,7 +555,7 @@ final class SelectionTest {
 
         assertThat(inventory.select()).extracting(Host::unusable).containsOnly(Optional.empty());
         assertThat(catchThrowableOfType(ProblemsException.class, inventory::strict))
-                .hasMessageContaining("a:3:1: host pve1 is listed in group pve twice: first on line 2");
+                .hasMessageContaining("a:3:1: host pve1 is listed in group pve twice, first on line 2");
         assertThat(Inventory.load(List.of(disputed.toString()))
                         .select()
                         .getFirst()
@@ -580,7 +579,7 @@ final class SelectionTest {
 
         assertThat(relative(host.unusable().orElse("")))
                 .isEqualTo(
-                        "h.yml:7:19: ansible_user needs vault_login (h.yml:4:18), which is encrypted with ansible-vault: specify the password file with --vault-password-file");
+                        "h.yml:7:19: ansible_user depends on vault_login (h.yml:4:18), which is encrypted with ansible-vault: specify the password file with --vault-password-file");
     }
 
     @Test

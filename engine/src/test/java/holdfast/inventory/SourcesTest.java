@@ -124,8 +124,8 @@ final class SourcesTest {
         write("site.yml", "- hosts: all\n");
 
         assertThat(refused()).isEqualTo("""
-            notes: no inventory: line 1 names no host; nothing in this directory is one
-            site.yml: no inventory: it is a list, as playbooks and requirements are; nothing in this directory is one\
+            notes: not an inventory: line 1 is not a host entry; this directory contains no inventory
+            site.yml: not an inventory: the file contains a list, like a playbook or a requirements file; this directory contains no inventory\
             """);
     }
 
@@ -147,7 +147,7 @@ final class SourcesTest {
         write("lab.ini", "[lab]\npve1 ansible_host=192.0.2.1\n");
 
         assertThat(hosts()).containsExactly("pve1");
-        assertThat(load().notices()).singleElement().asString().contains("lab.ini is read", "ansible-core 2.19");
+        assertThat(load().notices()).singleElement().asString().contains("lab.ini was read", "ansible-core 2.19");
     }
 
     @Test
@@ -168,7 +168,7 @@ final class SourcesTest {
         assertThat(access.host()).contains("192.0.2.1");
         assertThat(inventory.notices())
                 .hasSize(2)
-                .anyMatch(notice -> notice.contains("2025.old is not read"))
+                .anyMatch(notice -> notice.contains("2025.old was skipped"))
                 .anyMatch(notice -> notice.contains("all.yml: Ansible reads"));
     }
 
@@ -279,7 +279,7 @@ final class SourcesTest {
         Inventory inventory = load();
 
         assertThatThrownBy(() -> inventory.select("@" + empty + ":!pve1"))
-                .hasMessageContaining(".empty: names no host");
+                .hasMessageContaining(".empty: the file lists no hosts");
     }
 
     @Test
@@ -316,7 +316,7 @@ final class SourcesTest {
     void typographicQuoteIsReported() throws IOException {
         write("hosts", "[lab]\npve1 note=“one” more=“two words”\n");
 
-        assertThat(refused()).isEqualTo("hosts:2:1: the quote “ does not group words: use \" or '");
+        assertThat(refused()).isEqualTo("hosts:2:1: the typographic quote “ does not group words: use \" or '");
     }
 
     @Test

@@ -94,7 +94,7 @@ final class StrangerTest {
         assertThatThrownBy(() -> Inventory.load(List.of(program.toString()), List.of(), List.of(), stranger)
                         .strict())
                 .isInstanceOf(ProblemsException.class)
-                .hasMessageContaining("not trusted");
+                .hasMessageContaining("an untrusted holdfast.yml cannot run this inventory script");
         assertThat(directory.resolve("hosts.ran")).doesNotExist();
     }
 }

@@ -400,7 +400,7 @@ final class RunsTest {
             channel.position(Journal.LIMIT);
             channel.write(java.nio.ByteBuffer.wrap(new byte[] {'\n'}));
         }
-        assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("the file is larger than 64 MiB");
+        assertThatThrownBy(() -> runs().read(ID)).hasMessageContaining("larger than 64 MiB");
     }
 
     // ------------------------------------------------------------------ lookup

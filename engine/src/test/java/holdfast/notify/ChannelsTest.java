@@ -287,7 +287,7 @@ class ChannelsTest {
     void redirectIsNotFollowed() throws Exception {
         List<Seen> seen = answering(307);
         WebhookChannel channel = webhook(Optional.empty(), SOON);
-        assertThatThrownBy(() -> channel.send(notice())).hasMessageContaining("redirection");
+        assertThatThrownBy(() -> channel.send(notice())).hasMessageContaining("redirect (HTTP 307)");
         assertThat(seen).hasSize(1);
     }
 
@@ -353,7 +353,7 @@ class ChannelsTest {
         new CommandChannel("touch '%s'".formatted(file), SOON).look();
         assertThat(file).doesNotExist();
         assertThatThrownBy(() -> new CommandChannel("no-such-program --now", SOON).look())
-                .hasMessageContaining("no-such-program is not there");
+                .hasMessageContaining("no-such-program not found");
         assertThatThrownBy(() -> new CommandChannel("if true", SOON).look()).isInstanceOf(NotifyException.class);
     }
 

@@ -154,7 +154,7 @@ class NotificationTest {
     void removedNodeIsNotifiedOnceAndItsFailuresAreDropped() {
         Notification zero = first(day(0, node("pve1", time(Status.FAIL)), node("pve2", time(Status.FAIL))));
         Notification gone = next(day(1, node("pve1", time(Status.FAIL))), zero);
-        assertThat(words(gone)).containsExactly("pve2 gone");
+        assertThat(words(gone)).containsExactly("pve2 removed");
         assertThat(gone.conditions().keySet()).noneMatch(key -> key.contains("pve2"));
         assertThat(words(next(day(2, node("pve1", time(Status.FAIL)), node("pve3", time(Status.PASS))), gone)))
                 .containsExactly("pve3 new");

@@ -51,11 +51,11 @@ final class SmtpChannelTest {
     @ParameterizedTest
     @CsvSource({
         "mail.example.com, smtp://[USER@]HOST",
-        "http://mail.example.com, knows smtp://",
+        "http://mail.example.com, supports only smtp://",
         "smtp://mail.example.com:0, port",
         "smtp://mail.example.com:99999, port",
         "smtp://ops:hunter2@mail.example.com, --notify-password",
-        "smtp+plain://ops@mail.example.com, without encryption",
+        "smtp+plain://ops@mail.example.com, sent unencrypted",
         "smtp://mail.example.com/hunter2, smtp://[USER@]HOST",
     })
     void invalidUrlIsReportedWithoutSecrets(String text, String told) {

@@ -179,7 +179,7 @@ final class PoliciesTest {
                 "`sshd: {break_glass: ops}` | `p:1:21: sshd.break_glass must be a list of Linux user names, not \"ops\"`",
                 "`sshd: {break_glass: [Ops]}` | `p:1:22: sshd.break_glass: \"Ops\" is not a Linux user name such as ops`",
                 "`sshd: {break_glass: [ops, ops]}` | `p:1:27: sshd.break_glass: ops is listed twice`",
-                "`sshd: {break_glass: [[ops]]}` | `p:1:22: sshd.break_glass must be a list of Linux user names, but this item is a list`",
+                "`sshd: {break_glass: [[ops]]}` | `p:1:22: sshd.break_glass must be a list of Linux user names; this item is a list`",
                 "`time: {max_skew_ms: 0}` | `p:1:21: time.max_skew_ms must be an integer from 1 to 3600000, not \"0\"`",
                 "`time: {max_skew_ms: 0x10}` | `p:1:21: time.max_skew_ms must be an integer from 1 to 3600000, not \"0x10\"`",
                 "`time: {max_skew_ms: }` | `p:1:20: time.max_skew_ms must be an integer from 1 to 3600000, not an empty value`",
@@ -279,7 +279,7 @@ final class PoliciesTest {
         Path policy = dir.resolve("policy.yml");
         Map<String, String> wrong = Map.of(
                 "none.pem", "file not found: none.pem",
-                "key.pem", "contains no certificate",
+                "key.pem", "contains an invalid certificate",
                 "", "",
                 "roots.pem", "");
         for (Map.Entry<String, String> one : wrong.entrySet()) {

@@ -247,7 +247,7 @@ final class HeadroomTest {
         excluded.put("pve3", "in HA maintenance mode");
         assertThat(without("vm:1", NFS).decision()).isEqualTo(Decision.NO_GO);
         other("pve1", 256);
-        assertThat(without("vm:1", NFS).reasons()).contains("pve3 cannot accept guests: in HA maintenance mode");
+        assertThat(without("vm:1", NFS).reasons()).contains("pve3 cannot accept guests: it is in HA maintenance mode");
         other("pve1", 8192);
         assertThat(without("vm:1", NFS).decision()).isEqualTo(Decision.GO);
     }

@@ -22,9 +22,9 @@ class FrameworkTest {
             Proxmox VE Administration Guide                              | GUIDE    | Proxmox VE Administration Guide          | ''
             sshd_config(5) PermitRootLogin                               | MANUAL   | Manual pages                             | sshd_config(5) PermitRootLogin
             corosync.conf(5), cmap_keys(7)                               | MANUAL   | Manual pages                             | corosync.conf(5), cmap_keys(7)
-            pve-access-control src/PVE/TokenConfig.pm                    | SOURCE   | Proxmox VE's source                      | pve-access-control src/PVE/TokenConfig.pm
-            pve-ha-manager: time stamps more than 2 s ahead              | SOURCE   | Proxmox VE's source                      | pve-ha-manager: time stamps more than 2 s ahead
-            policy access.token_max_days                                 | POLICY   | The policy                               | access.token_max_days
+            pve-access-control src/PVE/TokenConfig.pm                    | SOURCE   | Proxmox VE source code                   | pve-access-control src/PVE/TokenConfig.pm
+            pve-ha-manager: time stamps more than 2 s ahead              | SOURCE   | Proxmox VE source code                   | pve-ha-manager: time stamps more than 2 s ahead
+            policy access.token_max_days                                 | POLICY   | Policy settings                          | access.token_max_days
             Ceph mon_clock_drift_allowed, 0.05 s                         | OTHER    | Other sources                            | Ceph mon_clock_drift_allowed, 0.05 s
             Debian 12                                                    | OTHER    | Other sources                            | Debian 12
             """)

@@ -139,7 +139,7 @@ class HtmlReportTest {
         Document page = page(ReportSamples.reported());
         assertThat(page.select("h1").text())
                 .isEqualTo(
-                        "7 failures on 3 of 4 nodes and 1 cluster (highest severity: critical); 1 of 4 nodes could not be read");
+                        "7 failures on 3 of 4 nodes and 1 cluster (highest severity: critical); 1 of 4 nodes could not be checked");
         assertThat(page.select(".alarm").text()).contains("1 failure has an expired waiver");
         assertThat(page.select("header").text())
                 .contains(
@@ -162,7 +162,7 @@ class HtmlReportTest {
                         "▲ Unreachable: 1",
                         "▲ Now unknown: 2",
                         "▲ New: 1",
-                        "▲ Gone: 1",
+                        "▲ Removed: 1",
                         "▼ Newly fixed: 1",
                         "▼ Waived: 1");
         assertThat(page(ReportSamples.clean()).select("#changes").text()).contains("no changes");
@@ -197,7 +197,7 @@ class HtmlReportTest {
                 .orElseThrow();
         assertThat(expiry.select(".waiver.expired").text())
                 .isEqualTo(
-                        "Waiver expired after 2026-10-31 by Noor Haddad <noor@example.com>: the new CA comes in October");
+                        "Waiver expired. It was granted until 2026-10-31 by Noor Haddad <noor@example.com>: the new CA comes in October");
         assertThat(expiry.select(".case").first().text())
                 .contains(
                         "pve1",
@@ -240,7 +240,7 @@ class HtmlReportTest {
     void waiversFrameworksAndTrendAreTables() {
         Document page = page(ReportSamples.reported());
         assertThat(page.select("#waivers tbody th").eachText())
-                .containsExactly("✗ expired", "✓ used", "! unneeded", "! unmatched", "? untold");
+                .containsExactly("✗ expired", "✓ used", "! unneeded", "! unmatched", "? not evaluated");
         Element cis = page.select(".framework").first();
         assertThat(cis.select("h3").text()).isEqualTo("CIS Debian Linux 12 Benchmark");
         assertThat(cis.select("tbody tr").eachText())

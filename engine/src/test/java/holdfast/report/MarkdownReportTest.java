@@ -38,7 +38,7 @@ final class MarkdownReportTest {
         assertThat(text).startsWith("## holdfast: 7 checks failed\n");
         assertThat(text)
                 .containsSubsequence(
-                        "### What changed",
+                        "### Changes (12)",
                         "### Nodes that could not be checked (1)",
                         "### Waivers that need attention (3)",
                         "### Failures (7)",
@@ -54,7 +54,7 @@ final class MarkdownReportTest {
     @Test
     void passingRunHasPassedHeadline() {
         assertThat(MarkdownReport.render(ReportSamples.clean()))
-                .startsWith("## holdfast: all is as the policy wants it\n");
+                .startsWith("## holdfast: all applicable checks passed\n");
     }
 
     @Test

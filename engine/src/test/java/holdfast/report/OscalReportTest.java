@@ -69,7 +69,7 @@ final class OscalReportTest {
     void remarksListUnreadNodesAndUnknownResults() {
         assertThat(result(ReportSamples.reported()).get("remarks").asString())
                 .startsWith("1 of 4 nodes could not be read and were not assessed: pve3.")
-                .contains("findings unknown");
+                .contains("Unknown results: 11.");
         assertThat(result(ReportSamples.clean()).get("remarks").asString())
                 .isEqualTo("All selected nodes were read. All checks were evaluated.");
     }

@@ -139,6 +139,6 @@ final class AliasTest {
     void aliasesAreDescribedInOneSentence() {
         assertThat(Alias.words(List.of())).isEmpty();
         assertThat(Alias.words(List.of(new Alias("b", "a", "x"), new Alias("d", "c", "x"))))
-                .contains("b is a, d is c: the same machines by x");
+                .contains("b is the same machine as a, d is the same machine as c (identical x)");
     }
 }

@@ -54,7 +54,7 @@ class ScanTest {
                 .allSatisfy(node -> assertThat(node.error().orElseThrow().message())
                         .contains("\\x1b[2J")
                         .doesNotContain("\u001b"));
-        assertThat(nodes.get(0).error().orElseThrow().message()).contains("bug", "out of step");
+        assertThat(nodes.get(0).error().orElseThrow().message()).contains("internal error", "out of step");
     }
 
     private static Assignment assignment(String name) {

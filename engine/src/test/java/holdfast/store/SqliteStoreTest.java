@@ -60,7 +60,8 @@ final class SqliteStoreTest extends StoreContract {
         try (Store store = Store.open(new StoreAddress.File(own), state)) {
             assertThat(store.verify(Claims.NONE).faults())
                     .singleElement()
-                    .satisfies(fault -> assertThat(fault.what()).contains("1 entry came after", "approval of run"));
+                    .satisfies(fault ->
+                            assertThat(fault.what()).contains("1 entry newer than the last one", "approval of run"));
             Files.delete(noted());
             assertThat(store.verify(Claims.NONE).notes()).anyMatch(note -> note.contains("vouches"));
         }

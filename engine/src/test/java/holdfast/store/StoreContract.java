@@ -280,7 +280,7 @@ abstract class StoreContract {
                             connection, "UPDATE content SET body = ? WHERE id = ?", bodies.getFirst(), ids.getFirst()))
                     .isEqualTo(1);
             assertThat(verified().faults())
-                    .anySatisfy(fault -> assertThat(fault.where()).contains("text " + ids.getFirst()));
+                    .anySatisfy(fault -> assertThat(fault.where()).contains("content record " + ids.getFirst()));
             // The change is also detected if the row's own digest is adjusted.
             Sql.update(
                     connection,
@@ -373,7 +373,7 @@ abstract class StoreContract {
         fillFour();
         String head = verified().head().orElseThrow();
         tamper("DELETE FROM entry WHERE seq = 5", "DELETE FROM change WHERE run = 5");
-        assertThat(verified().faults()).extracting(Verification.Fault::where).containsExactly("the end");
+        assertThat(verified().faults()).extracting(Verification.Fault::where).containsExactly("end of history");
         try (Store elsewhere = Store.open(address(), state.resolve("elsewhere"))) {
             assertThat(elsewhere.verify(Claims.NONE).faults()).isEmpty();
             assertThat(elsewhere
@@ -403,7 +403,7 @@ abstract class StoreContract {
             Files.delete(journals.directory().resolve(SomeRuns.id(3)).resolve("journal.jsonl"));
             assertThat(store.verify(claims).faults())
                     .extracting(Verification.Fault::where)
-                    .containsExactly("the journal of run " + SomeRuns.id(2), "the journal of run " + SomeRuns.id(3));
+                    .containsExactly("journal of run " + SomeRuns.id(2), "journal of run " + SomeRuns.id(3));
             // Another operator's journals are not reported as missing.
             assertThat(store.verify(new Claims(
                                     Optional.of(new Claims.Journals(new Runs(state.resolve("none")), "ann", "desk")),
@@ -459,7 +459,7 @@ abstract class StoreContract {
             assertThat(store.pruner().prune(keep, "ann", NOW)).isEmpty();
             for (Run run : runs) {
                 if (announced.contains(run.id())) {
-                    assertThatThrownBy(() -> store.read(run.id())).hasMessageContaining("removed");
+                    assertThatThrownBy(() -> store.read(run.id())).hasMessageContaining("has been pruned");
                 } else {
                     assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
                 }

@@ -444,7 +444,7 @@ final class TemplatesTest {
         Files.write(directory.resolve("x.ftl"), new byte[(64 << 10) + 1]);
         refused("size limit of 64 KiB");
         Files.write(directory.resolve("x.ftl"), new byte[] {(byte) 0xff});
-        refused("not UTF-8");
+        refused("invalid UTF-8");
     }
 
     @Test

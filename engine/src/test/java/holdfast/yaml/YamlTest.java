@@ -48,7 +48,7 @@ final class YamlTest {
             quoteCharacter = '`',
             value = {
                 "`a:\\n\\tb: 1` | `f:2:1: tabs are not allowed here: YAML requires spaces`",
-                "`a: 1\\na: 2` | `f:2:1: the key \"a\" is listed twice: first on line 1`",
+                "`a: 1\\na: 2` | `f:2:1: duplicate key \"a\": first defined on line 1`",
                 "`a: b: c` | `f:1:5: unexpected second \": \" on this line: quote the value, or start a new line`",
                 "`a: !!python/object:os.system x` | `f:1:4: the tag !!python/object:os.system is not supported: remove it`",
                 "`a: !!javax.script.ScriptEngineManager [1]` | `f:1:4: the tag !!javax.script.ScriptEngineManager is not supported: remove it`",
@@ -121,7 +121,7 @@ final class YamlTest {
         assertThat(Json.read("j", "{\"a\": ", problems)).isEmpty();
         assertThat(Json.read("j", "[".repeat(100), problems)).isEmpty();
         assertThat(problems.list()).hasSize(3);
-        assertThat(problems.list().getFirst()).hasToString("j:1:10: the key \"a\" is listed twice");
+        assertThat(problems.list().getFirst()).hasToString("j:1:10: duplicate key \"a\"");
     }
 
     @Test

@@ -198,7 +198,7 @@ class EmbeddedServerTest {
         serve(UserAuthPasswordFactory.INSTANCE, UserAuthKeyboardInteractiveFactory.INSTANCE);
         assertThat(failure(options("wrong").withAskPassword(true), server.getPort())
                         .why())
-                .contains("permission denied (offered: the password; server accepts password,keyboard-interactive)");
+                .contains("permission denied (offered: password; server accepts password,keyboard-interactive)");
         assertThat(attempts).containsExactly("wrong");
     }
 

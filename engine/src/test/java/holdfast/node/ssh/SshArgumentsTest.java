@@ -45,7 +45,8 @@ class SshArgumentsTest {
                 .singleElement()
                 .satisfies(line ->
                         assertThat(line.value()).isEqualTo(home.resolve("key").toString()));
-        assertThat(read.notes()).containsExactly("ssh arguments: -i: file not found: " + home.resolve("missing"));
+        assertThat(read.notes())
+                .containsExactly("ssh arguments: -i: identity file " + home.resolve("missing") + " does not exist");
     }
 
     @Test
@@ -73,7 +74,7 @@ class SshArgumentsTest {
                 .isEmpty();
         assertThat(parse("-L", "8006:localhost:8006", "-X", "-o", "RemoteForward=1 a:1", "-L1:a:1")
                         .notes())
-                .containsExactly("ssh arguments: not used: -L, -X, -o remoteforward");
+                .containsExactly("ssh arguments: ignoring unsupported options: -L, -X, -o remoteforward");
     }
 
     @ParameterizedTest

@@ -158,7 +158,10 @@ class SshConfigTest {
         assertThat(pve1.port()).isEqualTo(2222);
         assertThat(pve1.hostKeyAlias()).hasValue("canonical");
         assertThat(asked).containsExactly("pve1.a.example.", "pve1.b.example.");
-        assertThat(notices).singleElement().asString().endsWith("canonicalizepermittedcnames is not used");
+        assertThat(notices)
+                .singleElement()
+                .asString()
+                .endsWith("ignoring unsupported SSH option canonicalizepermittedcnames");
         assertThat(resolve("pve1.b.example.", text).host()).isEqualTo("pve1.b.example");
         assertThat(resolve("pve2", text).host()).isEqualTo("pve2");
         asked.clear();
@@ -204,7 +207,7 @@ class SshConfigTest {
         for (Map.Entry<String, String> mistake : Map.of(
                         "pve9", "ssh would treat 'pve9' as the destination host",
                         "-Wa:22", "-W makes ssh forward a connection instead of running commands",
-                        "-F/nowhere/config", "-F: file not found: /nowhere/config",
+                        "-F/nowhere/config", "-F: configuration file /nowhere/config does not exist",
                         "-p0", "ssh arguments: -p: port must be a number from 1 to 65535, not 0")
                 .entrySet()) {
             assertThatThrownBy(() -> configs.resolve(target("a", mistake.getKey())))
@@ -290,7 +293,7 @@ class SshConfigTest {
         write("config", "Match exec \"true %n %r\"\n User matched\n");
         SshConfigs configs = configs();
         for (String bad : List.of("$(touch " + proof + ")", "a;touch " + proof, "a`id`", "-oProxyCommand=x", "a\nb")) {
-            assertThatThrownBy(() -> configs.resolve(target(bad))).hasMessageEndingWith("is not a host name");
+            assertThatThrownBy(() -> configs.resolve(target(bad))).hasMessageEndingWith("is not a valid hostname");
         }
         for (String bad : List.of("a;touch " + proof, "a|b", "-l", "a -b", "a\\")) {
             assertThatThrownBy(() -> configs.resolve(target("a", OptionalInt.empty(), Optional.of(bad))))
