@@ -82,10 +82,10 @@ class ComparisonTest {
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 2, "pve1", "PVE2", "pve3=2001:db8::3", "pve4")),
                 host("pve2.example.com", "pve2.example.com", "lab", NOT_ASKED),
                 host("third", "2001:0db8:0::3", "lab", SILENT),
-                host("pve4", "198.51.100.4", "lab", new Unclear("it hangs")));
+                host("pve4", "198.51.100.4", "lab", new Unclear("timed out")));
         assertThat(missing(found)).isEmpty();
         assertThat(strangers(found)).isEmpty();
-        assertThat(found.unknown()).containsExactly(new Comparison.Unknown("pve4", "it hangs"));
+        assertThat(found.unknown()).containsExactly(new Comparison.Unknown("pve4", "timed out"));
     }
 
     @Test

@@ -65,8 +65,19 @@ class DiscoveredTest {
         return cluster(
                 "prod-west",
                 member("pve1", "192.0.2.11", 22, check(KeyCheck.State.VERIFIED), "10.0.0.1", "10.1.0.1"),
-                member("pve2", "fd00::12", 22, check(KeyCheck.State.MISMATCH, "presents another"), "", "10.1.0.2"),
-                member("pve3", "192.0.2.13", 2222, check(KeyCheck.State.UNANSWERED, "no answer"), "10.0.0.3"));
+                member(
+                        "pve2",
+                        "fd00::12",
+                        22,
+                        check(KeyCheck.State.MISMATCH, "presented a different key"),
+                        "",
+                        "10.1.0.2"),
+                member(
+                        "pve3",
+                        "192.0.2.13",
+                        2222,
+                        check(KeyCheck.State.UNANSWERED, "connection timed out"),
+                        "10.0.0.3"));
     }
 
     @Test
@@ -88,10 +99,10 @@ class DiscoveredTest {
     void inventoryHasExpectedText() {
         assertThat(three().inventory(NOW, "1.0", false, Optional.empty()))
                 .isEqualTo("""
-                # The cluster prod-west as pve1 knows it: 3 members.
+                # The cluster prod-west, as reported by pve1: 3 members.
                 # Written by holdfast 1.0 on 2026-11-22T06:13:19Z, read from 192.0.2.11:22 as ops.
-                # SHA-256 of its CA certificate: %1$s
-                # Host keys: 1 of 3 verified, not written.
+                # SHA-256 fingerprint of the CA certificate: %1$s
+                # Host keys: 1 of 3 verified, not saved.
                 all:
                   children:
                     prod_west:
@@ -103,13 +114,13 @@ class DiscoveredTest {
                           ansible_host: 192.0.2.11
                           ring0_addr: 10.0.0.1
                           ring1_addr: 10.1.0.1
-                        # WRONG HOST KEY, do not log in before you know why:
-                        #   presents another
+                        # HOST KEY MISMATCH, do not log in until you know the cause:
+                        #   presented a different key
                         pve2:
                           ansible_host: 'fd00::12'
                           ring1_addr: 10.1.0.2
-                        # did not answer, and was not checked; the cluster knows %2$s
-                        #   no answer
+                        # did not respond; unverified key stored in the cluster: %2$s
+                        #   connection timed out
                         pve3:
                           ansible_host: 192.0.2.13
                           ansible_port: 2222

@@ -45,7 +45,7 @@ class RosterTest {
             @Override
             public Reading<Output> output(ProbeCommand command) {
                 String text = said.get(command.name());
-                return text == null ? Reading.unknown("it hangs") : Reading.known(new Output(0, text, ""));
+                return text == null ? Reading.unknown("timed out") : Reading.known(new Output(0, text, ""));
             }
 
             @Override

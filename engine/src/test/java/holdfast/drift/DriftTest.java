@@ -77,10 +77,10 @@ class DriftTest {
     @Test
     void failureWithDifferentCauseIsChanged() {
         Drift drift = between(
-                node("pve1", finding("sshd.root-login", Severity.HIGH, Status.FAIL, "root may log in with a key")),
+                node("pve1", finding("sshd.root-login", Severity.HIGH, Status.FAIL, "root can log in with a key")),
                 node(
                         "pve1",
-                        finding("sshd.root-login", Severity.HIGH, Status.FAIL, "root may log in with a password")));
+                        finding("sshd.root-login", Severity.HIGH, Status.FAIL, "root can log in with a password")));
         assertThat(kinds(drift)).containsExactly(Difference.Kind.CHANGED);
         assertThat(drift.differences().get(0).message())
                 .contains("with a password")
@@ -189,9 +189,9 @@ class DriftTest {
     void expiredWaiverIsReportedWithOwner() {
         Drift drift = between(
                 node("pve1", one(Status.WAIVED)),
-                node("pve1", expired("sshd.root-login", Severity.HIGH, "root may log in")));
+                node("pve1", expired("sshd.root-login", Severity.HIGH, "root can log in")));
         assertThat(drift.differences().get(0).message())
-                .isEqualTo("root may log in (the waiver by ops expired after 2026-10-31)");
+                .isEqualTo("root can log in (the waiver by ops expired after 2026-10-31)");
     }
 
     /** A check that only one run included is noted but does not count as drift. */

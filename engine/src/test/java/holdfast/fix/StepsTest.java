@@ -185,7 +185,7 @@ final class StepsTest {
             """);
         Files.setPosixFilePermissions(full, PosixFilePermissions.fromString("rwxr-xr-x"));
         assertThat(sh(lock(OTHER)).output())
-                .isEqualTo("@failed io %s cannot be made: mkdir: No space left on device\n".formatted(state(OTHER)));
+                .isEqualTo("@failed io %s cannot be created: mkdir: No space left on device\n".formatted(state(OTHER)));
     }
 
     @Test

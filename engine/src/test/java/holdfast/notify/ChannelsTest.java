@@ -159,7 +159,7 @@ class ChannelsTest {
     }
 
     private static Notice notice() {
-        return notice("root may log in");
+        return notice("root can log in");
     }
 
     private static Notice notice(String message) {
@@ -422,7 +422,7 @@ class ChannelsTest {
                 .allMatch(line -> line.matches("[A-Z][A-Za-z-]+: \\p{ASCII}*"));
         assertThat(new String(Base64.getMimeDecoder().decode(parts[1]), StandardCharsets.UTF_8))
                 .isEqualTo(notice().text())
-                .contains("CRITICAL pve1: newly failing: sshd.root-login: root may log in");
+                .contains("CRITICAL pve1: newly failing: sshd.root-login: root can log in");
     }
 
     /** Node output cannot inject a header, start a second message or end this one. */

@@ -28,7 +28,7 @@ class NotificationTest {
     private static final Set<Topic> ALL = EnumSet.allOf(Topic.class);
 
     private static Finding root(Status status) {
-        return finding("sshd.root-login", Severity.CRITICAL, status, "root may log in");
+        return finding("sshd.root-login", Severity.CRITICAL, status, "root can log in");
     }
 
     private static Finding time(Status status) {

@@ -48,8 +48,8 @@ final class ProbeTest {
 
     @Test
     void originalReasonIsPreserved() {
-        assertThat(why(QUOTIENT.read(source("6", "2").silent("b.number", "it hangs"))))
-                .isEqualTo("it hangs");
+        assertThat(why(QUOTIENT.read(source("6", "2").silent("b.number", "timed out"))))
+                .isEqualTo("timed out");
     }
 
     @Test

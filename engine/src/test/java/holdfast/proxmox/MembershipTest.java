@@ -155,10 +155,10 @@ final class MembershipTest {
 
     @Test
     void corosyncIdentifiesClusterWithoutPmxcfs() {
-        Membership membership = known(source().silent("cluster.members", "it hangs"));
+        Membership membership = known(source().silent("cluster.members", "timed out"));
         assertThat(membership.nodeName()).isEqualTo("cnode1");
         assertThat(membership.clusterName()).contains("realcl");
-        assertThat(membership.members()).isEqualTo(new Reading.Unknown<>("it hangs"));
+        assertThat(membership.members()).isEqualTo(new Reading.Unknown<>("timed out"));
     }
 
     @Test

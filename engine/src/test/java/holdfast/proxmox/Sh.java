@@ -44,7 +44,7 @@ final class Sh {
         try {
             Path file = Files.writeString(bin.resolve(name), "#!/bin/sh\n" + script);
             if (!file.toFile().setExecutable(true)) {
-                throw new IllegalStateException(file + " cannot be made executable");
+                throw new IllegalStateException(file + " could not be made executable");
             }
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);

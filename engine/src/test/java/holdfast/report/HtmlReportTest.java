@@ -201,8 +201,8 @@ class HtmlReportTest {
         assertThat(expiry.select(".case").first().text())
                 .contains(
                         "pve1",
-                        "Expected what the policy wants of certificate.expiry",
-                        "Actual what the node does about certificate.expiry",
+                        "Expected required state of certificate.expiry",
+                        "Actual current state of certificate.expiry",
                         "/etc/holdfast/certificate.expiry:12: Setting yes",
                         "holdfast fix --checks certificate.expiry -i ",
                         "sshd -t && systemctl reload ssh");

@@ -46,8 +46,8 @@ final class JunitReportTest {
         assertThat(failed.getFailureType()).isEqualTo("high");
         assertThat(failed.getFailureMessage()).startsWith("root can log in with a password from 10.0.0.0/24");
         assertThat(failed.getFailureDetail())
-                .contains("expected: what the policy wants of sshd.root-login")
-                .contains("actual: what the node does about sshd.root-login")
+                .contains("expected: required state of sshd.root-login")
+                .contains("actual: current state of sshd.root-login")
                 .contains("evidence:\n  /etc/holdfast/sshd.root-login:12: Setting yes")
                 .contains("how to fix:\n  write the drop-in")
                 .contains("fixable with holdfast fix");
@@ -75,7 +75,7 @@ final class JunitReportTest {
     void unknownResultIsError() throws Exception {
         ReportTestCase unknown = one(read(ReportSamples.reported()), "nodes.pve2", "certificate.served");
         assertThat(unknown.hasError()).isTrue();
-        assertThat(unknown.getFailureMessage()).isEqualTo("unknown: port 8006 did not answer within 10 s");
+        assertThat(unknown.getFailureMessage()).isEqualTo("unknown: port 8006 did not respond within 10 s");
     }
 
     @Test

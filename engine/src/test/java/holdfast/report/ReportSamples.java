@@ -50,7 +50,7 @@ public final class ReportSamples {
                                 "HomeSecExplorer Proxmox Hardening Guide 1.1.1"),
                         page(
                                 "sshd.password-authentication",
-                                "Nobody logs in over SSH with a password",
+                                "SSH password authentication is disabled",
                                 Severity.HIGH,
                                 false,
                                 "sshd_config(5) PasswordAuthentication, KbdInteractiveAuthentication",
@@ -109,7 +109,7 @@ public final class ReportSamples {
                                 "votequorum(5)"),
                         page(
                                 "cluster.links",
-                                "The cluster has as many links as the policy wants",
+                                "The cluster has the required number of links",
                                 Severity.MEDIUM,
                                 true,
                                 "Proxmox VE Administration Guide, Cluster Manager, Corosync Redundancy",
@@ -129,8 +129,8 @@ public final class ReportSamples {
                 id, title, "Not so: " + title, severity, cluster, List.of("sample"), List.of(references), """
                 ## Why
 
-                What **%s** asks matters: `%s` is what an attacker tries first, and what an
-                upgrade puts back.
+                **%s** matters: `%s` is what an attacker tries first, and what an
+                upgrade resets.
 
                 - a first reason
                 - a second one, with `code`
@@ -138,7 +138,7 @@ public final class ReportSamples {
                 ## How to fix it
 
                 1. Write the file.
-                2. Reload the service, and ask again:
+                2. Reload the service, and scan again:
                    it has to pass.
 
                 ## When not to
@@ -164,8 +164,8 @@ public final class ReportSamples {
                 page.severity(),
                 status,
                 message,
-                failing ? "what the policy wants of " + page.id() : "",
-                failing ? "what the node does about " + page.id() : "",
+                failing ? "required state of " + page.id() : "",
+                failing ? "current state of " + page.id() : "",
                 status == Finding.Status.SKIP
                         ? List.of()
                         : List.of("/etc/holdfast/" + page.id() + ":12: Setting yes", "systemctl is-active: active"),
@@ -220,7 +220,7 @@ public final class ReportSamples {
                         EXPIRED,
                         WaiverReview.State.EXPIRED,
                         1,
-                        "expired after 2026-10-31; 1 of what it accepted still fails: mend it, or have %s renew it"
+                        "expired after 2026-10-31; 1 waived finding still fails: fix it, or ask %s to renew the waiver"
                                 .formatted(EXPIRED.owner())),
                 new WaiverReview(USED, WaiverReview.State.USED, 1, "accepts 1 failure until 2027-01-31"),
                 new WaiverReview(
@@ -232,7 +232,7 @@ public final class ReportSamples {
                         waiver("sshd.root-logon", "pve1", "the backup needs root", "Noor Haddad", "2027-03-01"),
                         WaiverReview.State.UNMATCHED,
                         0,
-                        "matches nothing: there is no check 'sshd.root-logon'"),
+                        "matches nothing: no check is named 'sshd.root-logon'"),
                 new WaiverReview(
                         waiver("time.offset", "pve3", "no network to the time servers", "Kim Berg", "2027-03-01"),
                         WaiverReview.State.UNTOLD,
@@ -280,7 +280,7 @@ public final class ReportSamples {
                                         finding(
                                                 "certificate.served",
                                                 Finding.Status.UNKNOWN,
-                                                "port 8006 did not answer within 10 s"))),
+                                                "port 8006 did not respond within 10 s"))),
                 silent("pve3", Optional.of("lab")),
                 node(
                         "backup1",
@@ -298,8 +298,8 @@ public final class ReportSamples {
                 Optional.of(new ClusterResult.Count(true, 2, 3, 2, 0)),
                 List.of(
                         finding("cluster.quorum", Finding.Status.PASS, "quorate with 2 of 3 votes"),
-                        finding("cluster.links", Finding.Status.FAIL, "one link; the policy wants 2"),
-                        finding("time.skew", Finding.Status.UNKNOWN, "pve3 does not tell its time")),
+                        finding("cluster.links", Finding.Status.FAIL, "one link; the policy requires 2"),
+                        finding("time.skew", Finding.Status.UNKNOWN, "pve3 did not report its time")),
                 List.of()));
         return run("20261120T040012Z-7b1e", AT, nodes, clusters).withWaivers(waivers());
     }
@@ -327,7 +327,7 @@ public final class ReportSamples {
                         Optional.of("lab"),
                         Map.of(
                                 "sshd.root-login",
-                                        finding("sshd.root-login", Finding.Status.FAIL, "root may log in with a key"),
+                                        finding("sshd.root-login", Finding.Status.FAIL, "root can log in with a key"),
                                 "time.synchronized",
                                         finding("time.synchronized", Finding.Status.FAIL, "no time service runs"))),
                 node("pve3", Optional.of("lab"), Map.of()),
@@ -339,7 +339,7 @@ public final class ReportSamples {
                 Optional.of(new ClusterResult.Count(true, 3, 3, 2, 1)),
                 List.of(
                         finding("cluster.quorum", Finding.Status.PASS, "quorate with 3 of 3 votes"),
-                        finding("cluster.links", Finding.Status.FAIL, "one link; the policy wants 2"),
+                        finding("cluster.links", Finding.Status.FAIL, "one link; the policy requires 2"),
                         finding("time.skew", Finding.Status.PASS, "the clocks agree within 4 ms")),
                 List.of()));
         return run("20261113T040009Z-51c0", AT.minus(WEEK), nodes, clusters);
@@ -374,7 +374,7 @@ public final class ReportSamples {
             if (finding == null) {
                 finding = name.equals("backup1") && area(page.id()).equals("sshd")
                         ? finding(page.id(), Finding.Status.SKIP, "no sshd runs here")
-                        : finding(page.id(), Finding.Status.PASS, "as the policy wants it");
+                        : finding(page.id(), Finding.Status.PASS, "complies with the policy");
             }
             findings.add(finding);
         });
@@ -489,7 +489,7 @@ public final class ReportSamples {
                     id,
                     page(
                             id,
-                            "What the policy wants of %s, part %d".formatted(area, i),
+                            "Policy requirement for %s, part %d".formatted(area, i),
                             List.of(Severity.values()).get((i * 7 + i / 4) % 4),
                             cluster,
                             "CIS Debian Linux 12 Benchmark %d.%d".formatted(1 + i / 10, i % 10),
@@ -576,15 +576,15 @@ public final class ReportSamples {
         int side = (int) Math.floorMod(dice / 64, 100L);
         if (side < 8) {
             String message = side % 2 == 0
-                    ? "the setting of %s is yes; the policy wants no".formatted(page.id())
-                    : "%d of what %s counts is too much".formatted(Math.floorMod(dice / 8_192, 9), page.id());
+                    ? "the setting of %s is yes; the policy requires no".formatted(page.id())
+                    : "%d items exceed the limit of %s".formatted(Math.floorMod(dice / 8_192, 9), page.id());
             return finding(page, Finding.Status.FAIL, message, Optional.empty());
         }
         if (side < 9) {
             return finding(
                     page,
                     Finding.Status.WAIVED,
-                    "the setting of %s is yes; the policy wants no".formatted(page.id()),
+                    "the setting of %s is yes; the policy requires no".formatted(page.id()),
                     Optional.of(USED));
         }
         if (side < 10) {
@@ -592,7 +592,7 @@ public final class ReportSamples {
         }
         return side < 14
                 ? finding(page, Finding.Status.SKIP, "does not apply here", Optional.empty())
-                : finding(page, Finding.Status.PASS, "as the policy wants it", Optional.empty());
+                : finding(page, Finding.Status.PASS, "complies with the policy", Optional.empty());
     }
 
     /** SplitMix64's finalizer (Steele, Lea, Flood 2014), for an even but deterministic distribution. */

@@ -29,14 +29,14 @@ public final class Runs {
         boolean failing = status == Finding.Status.FAIL || status == Finding.Status.WAIVED;
         return new Finding(
                 check,
-                "What " + check + " wants",
+                "Title of " + check,
                 severity,
                 status,
                 message,
                 failing ? "the wanted state" : "",
                 failing ? message : "",
                 failing ? List.of("evidence of " + message) : List.of(),
-                failing ? List.of("mend it") : List.of(),
+                failing ? List.of("fix it") : List.of(),
                 Optional.empty(),
                 Optional.empty(),
                 status == Finding.Status.WAIVED ? Optional.of(waiver(check, "2027-01-31")) : Optional.empty(),

@@ -199,7 +199,7 @@ final class CollectScriptTest {
 
     @Test
     void hungProbeIsKilledWithoutBlockingOthers() {
-        assertThat(unknown("e.hanging")).isEqualTo("the command timed out after 1 s");
+        assertThat(unknown("e.hanging")).isEqualTo("the probe timed out after 1 s");
         // Had the script waited for the sleep, its own time limit would have ended it.
         assertThat(script.limit()).isLessThan(Duration.ofMinutes(5));
         assertThat(printed.exit()).isZero();
@@ -234,7 +234,7 @@ final class CollectScriptTest {
     void perlProbesShareInterpreterButNoState() {
         assertThat(known("p.perl")).isEqualTo(new Output(3, AWKWARD + "||2", "oops"));
         assertThat(known("q.dying")).isEqualTo(new Output(255, "partly", "no such thing\n"));
-        assertThat(unknown("r.hanging")).isEqualTo("the command timed out after 1 s");
+        assertThat(unknown("r.hanging")).isEqualTo("the probe timed out after 1 s");
         assertThat(known("s.flood").truncated()).isTrue();
         assertThat(known("t.own-variables").stdout()).isEqualTo("none");
         assertThat(known("u.wrong")).satisfies(output -> {
@@ -255,7 +255,7 @@ final class CollectScriptTest {
 
     @Test
     void killedProbeIsUnknown() {
-        assertThat(unknown("k.killed")).contains("did not finish");
+        assertThat(unknown("k.killed")).contains("the probe timed out");
     }
 
     @Test

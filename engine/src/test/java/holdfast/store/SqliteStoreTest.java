@@ -63,7 +63,8 @@ final class SqliteStoreTest extends StoreContract {
                     .satisfies(fault ->
                             assertThat(fault.what()).contains("1 entry newer than the last one", "approval of run"));
             Files.delete(noted());
-            assertThat(store.verify(Claims.NONE).notes()).anyMatch(note -> note.contains("vouches"));
+            assertThat(store.verify(Claims.NONE).notes())
+                    .anyMatch(note -> note.contains("no record of the last history entry"));
         }
     }
 

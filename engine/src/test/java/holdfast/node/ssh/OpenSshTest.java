@@ -263,7 +263,7 @@ class OpenSshTest {
         try (SshConnector connector = SshConnector.of(ssh.options());
                 RootSession session = new Sessions(connector, Optional.empty(), Clock.systemUTC()).open(ssh.target())) {
             assertThatThrownBy(() -> session.run("true", Duration.ofSeconds(20), 1000))
-                    .hasMessageContaining("it said: Use the account debian, not root.")
+                    .hasMessageContaining("output: Use the account debian, not root.")
                     .hasMessageContaining("command= in authorized_keys");
         }
     }
@@ -295,7 +295,7 @@ class OpenSshTest {
                 "20200101:20200102",
                 ssh.path("late.pub").toString()));
         assertThat(failure(ssh.withKey("late"))).contains("permission denied");
-        assertThat(ssh.notices).anyMatch(notice -> notice.contains("late-cert.pub is expired"));
+        assertThat(ssh.notices).anyMatch(notice -> notice.contains("late-cert.pub: expired"));
     }
 
     @Test
@@ -635,7 +635,7 @@ class OpenSshTest {
     void unreadableKeyIsNotReportedAsMissing() throws Exception {
         Files.createSymbolicLink(ssh.path("loop"), ssh.path("loop"));
         assertThat(failure(with("-o", "IdentityFile=" + ssh.path("loop"), "-o", "IdentitiesOnly=yes")))
-                .contains("private key " + ssh.path("loop") + " cannot be read: ")
+                .contains("cannot read private key " + ssh.path("loop") + ": ")
                 .doesNotContain("no SSH key found");
     }
 
