@@ -160,7 +160,8 @@ public record Merge(Run run, List<String> split) {
                 .orElse(0);
         return nodes.size() == hosts
                 ? Optional.empty()
-                : Optional.of("the shards contain %d nodes instead of %d: %s".formatted(nodes.size(), hosts, DIVIDED));
+                : Optional.of("the shards contain %s instead of %d: %s"
+                        .formatted(Plural.count(nodes.size(), "node"), hosts, DIVIDED));
     }
 
     private static final String DIVIDED =

@@ -193,8 +193,9 @@ final class MergeTest {
         assertThat(mismatch(one, one)).contains("a.json and b.json are both shard 1/2");
         assertThat(mismatch(one, part(2, 3, 2, "p", List.of("pve2")))).contains("shard 2/3", "a run with 2 shards");
         assertThat(mismatch(one, part(2, 2, 2, "q", List.of("pve2")))).contains("different hosts or policies");
-        assertThat(mismatch(one, part(2, 2, 2, "p", List.of("pve1")))).contains("pve1 is in a.json and in b.json");
-        assertThat(mismatch(one, part(2, 2, 2, "p", List.of()))).contains("1 nodes of 2");
+        assertThat(mismatch(one, part(2, 2, 2, "p", List.of("pve1"))))
+                .contains("pve1 appears in both a.json and b.json");
+        assertThat(mismatch(one, part(2, 2, 2, "p", List.of()))).contains("1 node instead of 2");
         assertThat(mismatch(one, Merge.of(List.of(one), CHECKS).run())).contains("b.json is not a shard");
     }
 }
