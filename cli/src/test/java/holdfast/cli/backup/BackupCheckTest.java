@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code holdfast backup check}, with the real programs for encrypted copies. */
+/** {@code holdfast backup check}, using the real age and gpg programs for encrypted backups. */
 final class BackupCheckTest {
 
     @TempDir
@@ -35,29 +35,29 @@ final class BackupCheckTest {
     }
 
     @Test
-    void aWholeCopyIsToldWithoutItsSecrets() {
+    void intactBackupIsSummarizedWithoutSecrets() {
         Invocation run = check(copy);
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.out())
-                .startsWith("whole: " + copy)
+                .startsWith("intact: " + copy)
                 .contains(
-                        "node      pve1 of the cluster lab, Proxmox VE 9.2.11",
-                        "made      2026-12-21 02:00 UTC",
+                        "node      pve1 in cluster lab, Proxmox VE 9.2.11",
+                        "created   2026-12-21 02:00 UTC",
                         "/etc/pve  5 files: nodes pve1, pve2; 2 users, 1 token, 2 guests, 2 storages",
                         "host      1 file")
                 .doesNotContain("secret");
     }
 
     @Test
-    void theWorstOfSeveralDecides() throws IOException {
+    void worstResultDeterminesExitCode() throws IOException {
         byte[] whole = Files.readAllBytes(copy);
         Path cut = Files.write(directory.resolve("cut.tar.gz"), Arrays.copyOf(whole, whole.length / 2));
         Invocation damaged = check(copy, cut);
         assertThat(damaged.code()).isEqualTo(1);
-        assertThat(damaged.out()).contains("whole: ", "damaged: " + cut);
+        assertThat(damaged.out()).contains("intact: ", "damaged: " + cut);
         Invocation missing = check(cut, directory.resolve("none"));
         assertThat(missing.code()).isEqualTo(3);
-        assertThat(missing.err()).contains("none cannot be read: file not found");
+        assertThat(missing.err()).contains("cannot read " + directory.resolve("none") + ": file not found");
     }
 
     private Path run(String command, String result) throws IOException, InterruptedException {
@@ -76,16 +76,16 @@ final class BackupCheckTest {
 
     @Test
     @Tag("age")
-    void anEncryptedCopyOpensWithTheRightKeyAlone() throws Exception {
+    void encryptedBackupOpensOnlyWithCorrectKey() throws Exception {
         run("age-keygen -o key && age-keygen -o other", "key");
         Path sealed = run("age -r $(age-keygen -y key) -o copy.tar.gz.age " + copy.getFileName(), "copy.tar.gz.age");
         Invocation open = check(sealed, Path.of("--identity"), directory.resolve("key"));
         assertThat(open.code()).as(open.err()).isZero();
-        assertThat(open.out()).contains("whole: " + sealed);
+        assertThat(open.out()).contains("intact: " + sealed);
         Invocation other = check(sealed, Path.of("--identity"), directory.resolve("other"));
         assertThat(other.code()).isEqualTo(3);
-        assertThat(other.err()).contains("age cannot decrypt it: ", "no identity matched");
-        assertThat(check(sealed).err()).contains("name the file of your secret key with --identity");
+        assertThat(other.err()).contains("age failed to decrypt the backup: ", "no identity matched");
+        assertThat(check(sealed).err()).contains("specify your private key file with --identity");
         Path cut = Files.write(
                 directory.resolve("cut.age"), Arrays.copyOf(Files.readAllBytes(sealed), (int) Files.size(sealed) - 40));
         Invocation broken = check(cut, Path.of("--identity"), directory.resolve("key"));
@@ -94,13 +94,13 @@ final class BackupCheckTest {
         Files.write(directory.resolve("noise"), new byte[300_000]);
         Path noise = run("age -r $(age-keygen -y key) -o noise.age noise", "noise.age");
         assertThat(check(noise, Path.of("--identity"), directory.resolve("key")).code())
-                .as("no copy, and longer than a pipe holds")
+                .as("not a backup, and larger than the pipe buffer")
                 .isEqualTo(1);
     }
 
     @Test
     @Tag("age")
-    void aCopyForGpgWithoutItsKeyIsNotOpened() throws Exception {
+    void gpgBackupCannotBeOpenedWithoutKey() throws Exception {
         Path sealed = run(
                 "gpg --batch --quiet --passphrase '' --quick-generate-key ann@example.com default default never"
                         + " && gpg --batch --quiet --trust-model always -r ann@example.com -o copy.gpg --encrypt "
@@ -109,6 +109,6 @@ final class BackupCheckTest {
                 "copy.gpg");
         Invocation run = check(sealed);
         assertThat(run.code()).isEqualTo(3);
-        assertThat(run.err()).contains("gpg cannot decrypt it: ");
+        assertThat(run.err()).contains("gpg failed to decrypt the backup: ");
     }
 }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** The checks of access find every fault of the large practice cluster with its culprits, and nobody else. */
+/** The access checks find every fault in the large simulated cluster and name exactly the affected subjects. */
 @Tag("integration")
 final class AccessFaultsTest {
 
@@ -82,7 +82,7 @@ final class AccessFaultsTest {
         return report.get("clusters").get(0).get("findings");
     }
 
-    /** What the large cluster's users have rights on, beyond what every practice node has. */
+    /** Adds the guests and storages that the large cluster's users have permissions on. */
     private static PracticeCluster furnish(PracticeCluster cluster, LargeAccess access) {
         cluster.share(access.files());
         Stream<String> pooled = cluster.node(1)
@@ -95,7 +95,7 @@ final class AccessFaultsTest {
                 .distinct()
                 .map(guest -> "\"%s\": { \"node\": \"pve1\", \"type\": \"qemu\", \"version\": 1 }".formatted(guest))
                 .collect(Collectors.joining(",\n"));
-        // The log reaches back further than the week in which all were here; a call that was not let in is nobody's.
+        // Extends the log beyond the week in which all users were active. A rejected request has no user.
         String log = "/var/log/pveproxy/access.log";
         String old = "::ffff:203.0.113.66 - - [%s] \"GET /api2/json/version HTTP/1.1\" 401 -\n"
                 .formatted(DateTimeFormatter.ofPattern("dd/MM/uuuu:HH:mm:ss xx")
@@ -116,9 +116,6 @@ final class AccessFaultsTest {
             return orphans(finding.get("evidence"));
         }
         String message = finding.get("message").asString().replaceAll("\\([^)]*\\)", "");
-        if (check.equals("access.ineffective-no-access")) {
-            message = message.replaceAll(" does not keep out.*", "");
-        }
         Pattern pattern = switch (check) {
             case "access.root-daily-use" -> ADDRESS;
             case "access.realm-encryption",
@@ -131,14 +128,14 @@ final class AccessFaultsTest {
         return pattern.matcher(message)
                 .results()
                 .map(match -> match.group().replaceFirst("^%s: ".formatted(check), ""))
-                // An administrator's word for himself, in a sentence.
+                // These messages always mention root@pam, which is not the affected subject.
                 .filter(word -> !check.startsWith("access.root-") || !word.equals("root@pam"))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** A line for each entry: whose it is, or the path where that is what is gone. */
+    /** One item per entry: its subject, or its path if the path no longer exists. */
     private static SortedSet<String> orphans(JsonNode evidence) {
-        Pattern gone = Pattern.compile("there is no (?:user|group|token) '?([^\\s']+)|there is no \\w+ ");
+        Pattern gone = Pattern.compile("(?:user|group|token) '?([^\\s']+)'? does not exist|\\w+ \\S+ does not exist");
         Pattern path = Pattern.compile(" on (/\\S*) for ");
         SortedSet<String> found = new TreeSet<>();
         for (JsonNode one : evidence) {
@@ -149,7 +146,7 @@ final class AccessFaultsTest {
                 assertThat(where.find()).as(one.asString()).isTrue();
                 found.add(where.group(1));
             } else {
-                found.add((one.asString().contains("there is no group") ? "@" : "") + what.group(1));
+                found.add((what.group().startsWith("group ") ? "@" : "") + what.group(1));
             }
         }
         return found;
@@ -169,18 +166,20 @@ final class AccessFaultsTest {
         return left;
     }
 
-    /** Which check has to name whom. */
+    /** The subjects that each check must name. */
     private static Map<String, SortedSet<String>> expected(LargeAccess access) {
         Map<String, SortedSet<String>> expected = new TreeMap<>();
         expected.put("access.administrators", all(access, AccessFault.ADMINISTRATOR_ON_ROOT));
-        // Who keeps nodes has no right on guests; of a group its member is told; a token has no more than its user.
+        // Node operators have no guest permissions, a group is reported through its member, and a token cannot exceed
+        // its user.
         SortedSet<String> destructive = without(
                 all(access, AccessFault.ADMINISTRATOR_ON_ROOT),
                 Set.of("@everything", "kurt.keeper@pve", "svc-07@pve!almighty"));
         destructive.add("eve.everything@corp");
         expected.put("access.destructive-reach", destructive);
         expected.put("access.expired-tokens", all(access, AccessFault.TOKEN_EXPIRED));
-        // Who is switched off and keeps rights is told as well: that is no fault where somebody is on leave.
+        // A disabled user who still has permissions is reported too, although that is legitimate during a leave of
+        // absence.
         SortedSet<String> off = all(access, AccessFault.USER_EXPIRED);
         off.add("gregor.gone@pve");
         expected.put("access.expired-users", off);
@@ -196,11 +195,11 @@ final class AccessFaultsTest {
         expected.put("access.realm-second-factor", all(access, AccessFault.REALM_WITHOUT_ENFORCED_TFA));
         expected.put("access.root-daily-use", all(access, AccessFault.ROOT_FOR_DAILY_WORK));
         expected.put("access.root-tokens", all(access, AccessFault.ROOT_TOKEN));
-        // The realm corp lets nobody in without a second factor, so nina cannot come in with a password alone.
+        // The corp realm enforces TFA, so nina cannot log in with only a password.
         expected.put(
                 "access.second-factor",
                 without(all(access, AccessFault.ADMINISTRATOR_WITHOUT_SECOND_FACTOR), Set.of("nina.nofactor@corp")));
-        // Who is an administrator already is told by access.administrators.
+        // Existing administrators are reported by access.administrators.
         expected.put(
                 "access.self-elevation",
                 without(
@@ -225,7 +224,7 @@ final class AccessFaultsTest {
     }
 
     @Test
-    void everyFaultOfTheLargeClusterIsFoundAndNothingElse() throws IOException {
+    void everyFaultInLargeClusterIsFoundWithoutFalsePositives() throws IOException {
         LargeAccess access = LargeAccess.at(Instant.now(), 8);
         try (PracticeCluster cluster = furnish(PracticeCluster.start(2), access)) {
             Map<String, SortedSet<String>> found = new TreeMap<>();
@@ -235,14 +234,13 @@ final class AccessFaultsTest {
                 switch (finding.get("status").asString()) {
                     case "fail" -> found.put(check, culprits(finding));
                     case "pass" -> content.add(check);
-                    // There is no list of who should have access in this policy, nor from where, and no scan was here
-                    // before.
+                    // This policy has no access list and no allowed source addresses, and there is no earlier scan.
                     case "skip" -> assertThat(check).isIn("access.approved-list", "access.token-sources");
                     default -> throw new AssertionError(finding.toString());
                 }
             }
             assertThat(found).isEqualTo(expected(access));
-            // Two administrators can help each other to a new factor, so nobody's recovery keys are missed.
+            // Two administrators can reset each other's second factor, so recovery keys are not required.
             assertThat(content)
                     .containsExactlyInAnyOrder(
                             "access.consistency",
@@ -255,9 +253,9 @@ final class AccessFaultsTest {
     }
 
     @Test
-    void aHealthyClusterGivesNoReasonToComplain() throws IOException {
+    void healthyClusterHasNoFindings() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
-            // Under the large cluster's policy, whose administrators and realms are this one's too.
+            // Uses the large cluster's policy, which has the same administrators and realms.
             List<String> complaints = new ArrayList<>();
             for (JsonNode finding : scan(cluster, LargeAccess.at(Instant.now(), 8))) {
                 if (!Set.of("pass", "skip").contains(finding.get("status").asString())) {

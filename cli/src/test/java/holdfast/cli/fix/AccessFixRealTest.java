@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Fixes of rights on a node of its own: shell, awk and pveum as they run there. */
+/** Permission fixes on a standalone container node, with its real shell, awk and pveum. */
 @Tag("containers")
 @Tag("exhaustive")
 final class AccessFixRealTest {
@@ -43,7 +43,7 @@ final class AccessFixRealTest {
     }
 
     @Test
-    void aTokenIsSeparatedAndAnAdministratorNarrowedAndBothComeBack(@TempDir Path directory) throws JournalException {
+    void privilegeSeparationAndAdministratorFixesAreAppliedAndUndone(@TempDir Path directory) throws JournalException {
         try (RealCluster lab = RealCluster.standalone(1, Release.BOOKWORM)) {
             RealNode node = lab.node("pve1");
             RealFix fix = new RealFix(lab, directory);

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Fixes of users, tokens and rights, on members that share them and keep them as pveum does. */
+/** Fixes for users, tokens and permissions, on members that share these files and store them as pveum does. */
 @Tag("integration")
 @Tag("exhaustive")
 final class AccessFixTest extends OwnState {
@@ -37,7 +37,7 @@ final class AccessFixTest extends OwnState {
     }
 
     @Test
-    void tokensEndAndGoOnceForAllMembersAndComeBackWithAnUndo() throws IOException, JournalException {
+    void tokenExpiryAndRemovalAreAppliedOncePerClusterAndUndone() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.share(LargeAccess.at(Instant.now(), 8).files());
             String tokens = "(token|acl):.*svc-0[35]@pve!(old|one-year|forever).*";
@@ -57,7 +57,7 @@ final class AccessFixTest extends OwnState {
                     .startsWith("nothing to change\n");
 
             Invocation undone = run(cluster, "undo", journal(fixed).id(), "--yes");
-            assertThat(undone.out()).as(undone.err()).contains("changed:     cluster practice");
+            assertThat(undone.out()).as(undone.err()).contains("undone:      cluster practice");
             assertThat(lines(cluster, tokens)).isEqualTo(before);
             assertThat(cluster.node(2).read("/etc/pve/priv/token.cfg")).contains("svc-05@pve!old ");
             assertThat(fixed.out() + undone.out()).doesNotContain(LargeAccess.SECRET);
@@ -65,7 +65,7 @@ final class AccessFixTest extends OwnState {
     }
 
     @Test
-    void undoThatTheTokenPolicyRefusesIsAnnouncedAndWorksOnceItIsRelaxed() throws IOException, JournalException {
+    void undoBlockedByTokenPolicyIsAnnouncedAndWorksOncePolicyIsRelaxed() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.share("/etc/pve/user.cfg", GROWN)
                     .share("/etc/pve/datacenter.cfg", "token-policy: max-lifetime=2592000\n");
@@ -83,12 +83,13 @@ final class AccessFixTest extends OwnState {
     }
 
     @Test
-    void whatWaitsForNobodyGoes() throws IOException {
+    void orphanedEntriesAndUnknownPrivilegesAreRemoved() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.share(LargeAccess.at(Instant.now(), 8).files());
             Invocation fixed = fix(cluster, "--checks", "access.orphaned-acls,access.unknown-privileges");
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
-            assertThat(fixed.out()).contains("remove the entries of nonexistent user ghost@pve");
+            assertThat(fixed.out().replaceAll("\\s+", " "))
+                    .contains("remove the entries of nonexistent user ghost@pve");
             assertThat(lines(cluster, ".*(ghost@pve|departed|/pool/dissolved|vanished).*"))
                     .isEmpty();
             assertThat(lines(cluster, "role:Legacy:.*")).containsExactly("role:Legacy:VM.Audit:");
@@ -98,9 +99,9 @@ final class AccessFixTest extends OwnState {
         }
     }
 
-    // ------------------------------------------------------------------ rights
+    // ------------------------------------------------------------------ permissions
 
-    /** A token that may all that its user may, somebody with too much, a role that has grown. */
+    /** A token without privilege separation, a user with excessive permissions, and a role with extra privileges. */
     private static final String GROWN = """
             user:anna.admin@pve:1:0::::::
             user:ci@pve:1:0::::::
@@ -143,7 +144,7 @@ final class AccessFixTest extends OwnState {
                 """);
     }
 
-    /** Who may do what, without the lines of user.cfg that say so. */
+    /** The effective permissions, without user.cfg line numbers. */
     private static String matrix(PracticeCluster cluster) {
         Invocation said = AccessNodes.access(cluster, "matrix", "--format", "json");
         assertThat(said.code()).as(said.err()).isZero();
@@ -158,14 +159,14 @@ final class AccessFixTest extends OwnState {
     }
 
     @Test
-    void rightsBecomeThoseOfTheListAndComeBackWithAnUndo() throws IOException, JournalException {
+    void permissionsAreAlignedWithAccessListAndRestoredByUndo() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.share("/etc/pve/user.cfg", GROWN);
             String before = matrix(cluster);
             String[] words = {"--checks", RIGHTS, "--policy", policy().toString()};
 
             Invocation shown = dry(cluster, words);
-            assertThat(shown.out())
+            assertThat(shown.out().replaceAll("\\s+", " "))
                     .contains("enable privilege separation for token ci@pve!run")
                     .contains("remove the ACL entry Administrator on / for mallory@pve");
             List<String> planned = commands(newest(cluster));
@@ -196,7 +197,7 @@ final class AccessFixTest extends OwnState {
     }
 
     @Test
-    void withoutAListATokenIsSeparatedAndMayWhatItCould() throws IOException, JournalException {
+    void tokenKeepsItsPermissionsWhenSeparatedWithoutAccessList() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.share("/etc/pve/user.cfg", GROWN);
             String before = matrix(cluster);
@@ -217,20 +218,20 @@ final class AccessFixTest extends OwnState {
     }
 
     @Test
-    void membersThatDisagreeAreLeftAlone() throws IOException {
+    void fixIsRefusedWhenAccessFilesDifferBetweenMembers() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.share("/etc/pve/user.cfg", GROWN);
             cluster.node(2).file("/etc/pve/user.cfg", GROWN + "user:new@pve:1:0::::::\n");
             Invocation refused = fix(cluster, "--checks", RIGHTS, "--policy", policy().toString());
             assertThat(refused.code()).isEqualTo(1);
             assertThat(refused.out().replaceAll("\\s+", " "))
-                    .contains("the members of the cluster do not show the same files");
+                    .contains("the access files differ between cluster members");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).isEqualTo(GROWN);
         }
     }
 
     @Test
-    void aClusterWithoutQuorumIsLeftAlone() throws IOException {
+    void fixIsRefusedWithoutQuorum() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.share("/etc/pve/user.cfg", GROWN);
             cluster.stopCorosync(cluster.node(2), cluster.node(3));
@@ -242,7 +243,7 @@ final class AccessFixTest extends OwnState {
     }
 
     @Test
-    void aTokenInUseGoesOnlyWhereTheRunIsToldTo() throws IOException {
+    void tokenInUseIsRemovedOnlyWithRevokeOption() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             String expired = GROWN.replace("ci@pve!run:0:0", "ci@pve!run:1577836800:1");
             cluster.share("/etc/pve/user.cfg", expired);

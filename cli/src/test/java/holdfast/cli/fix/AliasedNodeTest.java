@@ -24,14 +24,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An inventory that has a second name for a machine: the machine is changed once, and is one member. */
+/** A machine with two inventory names is changed once and counts as one member. */
 @Tag("integration")
 @Tag("exhaustive")
 final class AliasedNodeTest extends OwnState {
 
-    private static final String SAME = "pve1-ip is pve1: the same machine by host key and machine-id";
+    private static final String SAME = "pve1-ip is the same machine as pve1 (identical host key and machine-id)";
 
-    /** Also names the first node as an inventory does that has it by its address, too. */
+    /** Adds the first node to the inventory a second time, by its address. */
     private static void repeat(PracticeCluster cluster, String variables) throws IOException {
         Files.writeString(
                 cluster.inventory(),
@@ -45,12 +45,12 @@ final class AliasedNodeTest extends OwnState {
     }
 
     @Test
-    void aMachineWithTwoNamesIsChangedOnce() throws IOException, JournalException {
+    void machineWithTwoNamesIsChangedOnce() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             repeat(cluster, "");
             Invocation fixed = fix(cluster, "--checks", "sshd.*");
-            assertThat(fixed.out())
-                    .contains(SAME + "; it is changed once, as pve1", "changed:     pve1 (also pve1-ip)\n");
+            assertThat(unwrapped(fixed)).contains(SAME + "; it is changed only once, as pve1");
+            assertThat(fixed.out()).contains("changed:     pve1 (also pve1-ip)\n");
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
             RecordedRun recorded = journal(fixed);
             assertThat(ended(recorded, State.APPLIED)).containsExactly("pve1");
@@ -60,19 +60,19 @@ final class AliasedNodeTest extends OwnState {
     }
 
     @Test
-    void whereTheNamesDisagreeNothingIsGuessed() throws IOException {
+    void fixIsRefusedWhenAliasesHaveDifferentPolicies() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             repeat(cluster, ", holdfast: { sshd: { root_login: prohibit-password } }");
             Invocation dry = dry(cluster, "--checks", "sshd.root-login");
             assertThat(unwrapped(dry))
                     .contains(
-                            "not mended here pve1 sshd.root-login pve1 and pve1-ip are the same machine, but their policies differ in sshd.root_login • ");
+                            "not fixed automatically pve1 sshd.root-login pve1 and pve1-ip are the same machine, but their policies differ in sshd.root_login • ");
             assertThat(dry.code()).isEqualTo(1);
         }
     }
 
     @Test
-    void aWaiverForOneOfTheNamesHoldsForTheMachine() throws IOException {
+    void waiverForOneAliasAppliesToMachine() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             repeat(cluster, "");
             Path policy = Files.writeString(directory.resolve("policy.yml"), """
@@ -81,13 +81,13 @@ final class AliasedNodeTest extends OwnState {
                 """);
             Invocation dry = dry(cluster, "--checks", "sshd.root-login", "--policy", policy.toString());
             assertThat(unwrapped(dry))
-                    .contains("not mended here pve1 sshd.root-login pve1 and pve1-ip are one machine, "
-                            + "and under the name pve1-ip a waiver accepts this • ");
+                    .contains(
+                            "not fixed automatically pve1 sshd.root-login pve1 and pve1-ip are the same machine, and this check is waived for pve1-ip • ");
         }
     }
 
     @Test
-    void aScanJudgesBothNamesAndCountsOneMember() throws IOException {
+    void scanEvaluatesBothNamesAndCountsOneMember() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             repeat(cluster, "");
             Invocation scanned = run(cluster, "scan", "--checks", "cluster.*,sshd.root-login", "-v");
@@ -101,22 +101,22 @@ final class AliasedNodeTest extends OwnState {
     }
 
     @Test
-    void quorumMeansTheMachineByEitherName() throws IOException {
+    void quorumAcceptsEitherName() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             repeat(cluster, "");
             Invocation asked = run(cluster, "quorum", "--without", "pve1-ip");
             assertThat(asked.out())
-                    .contains("GO ", "without pve1: ", "pve1-ip is pve1: one machine and one member")
+                    .contains("GO ", "without pve1: ", "pve1-ip is the same machine as pve1 and was counted once")
                     .doesNotContain("(pve1-ip)");
             assertThat(asked.code()).isZero();
-            // The same machine twice is one loss.
+            // Naming the same machine twice counts as one loss.
             assertThat(run(cluster, "quorum", "--without", "pve1,pve1-ip").code())
                     .isZero();
         }
     }
 
     @Test
-    void aChangeOfTheClusterIsProvedOnEachMachineOnce() throws IOException, JournalException {
+    void clusterChangeIsVerifiedOncePerMachine() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             repeat(cluster, "");
             cluster.share("/etc/pve/firewall/cluster.fw", "[OPTIONS]\nenable: 0\npolicy_in: DROP\n");
@@ -131,7 +131,7 @@ final class AliasedNodeTest extends OwnState {
     }
 
     @Test
-    void aTokenIsAskedOfEachMachineOnce() throws IOException {
+    void tokenIsVerifiedOncePerMachine() throws IOException {
         TokenNodes.assumePerl();
         try (PracticeCluster cluster = TokenNodes.start(2)) {
             repeat(cluster, "");
@@ -140,7 +140,7 @@ final class AliasedNodeTest extends OwnState {
                     "--secret-file",
                     directory.resolve("secret").toString());
             assertThat(TokenNodes.says(cluster, 0, create))
-                    .contains("verified: 200 for /version, asked of pve1, pve2 ")
+                    .contains("verified: status 200 for /version on pve1, pve2 ")
                     .doesNotContain("pve1-ip");
         }
     }

@@ -16,14 +16,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member of a cluster copies its configuration to a mounted storage and to another machine; the way back works. */
+/**
+ * A cluster member backs up its configuration to a mounted storage and to another machine, and the backup can be
+ * restored.
+ */
 @Tag("containers")
 final class BackupRealTest {
 
     private static final String CHECK = "backup.cluster-config";
     private static final String STORAGE = "/mnt/nas/holdfast";
 
-    /** Every file of a database as it would lie below /etc/pve, by another question than the script's own. */
+    /**
+     * Extracts every file from the database into its /etc/pve layout, using a different query than the backup script.
+     */
     private static final String RESTORE = """
             mkdir -p /root/back/tree && cd /root/back && tar -xzf "$(ls -t %s/*.tar.gz | head -n 1)" && cd tree || exit
             sqlite3 ../config.db 'SELECT inode FROM tree WHERE type = 8 AND inode > 0' | while read -r inode; do
@@ -37,7 +42,9 @@ final class BackupRealTest {
             done
             """.formatted(STORAGE);
 
-    /** Every file with its digest, but for what pmxcfs makes up and what HA writes all the time. */
+    /**
+     * Lists every file with its digest, except pmxcfs's virtual files and the status files that HA rewrites constantly.
+     */
     private static final String FILES =
             "cd %s && find . -type f ! -path './.*' ! -name 'lrm_status*' ! -name 'manager_status*' -exec sha256sum {} + | sort -k 2";
 
@@ -111,7 +118,7 @@ final class BackupRealTest {
     }
 
     private static void theOldestGoes(RealNode node) {
-        // Of another machine that bears the same name.
+        // A backup from another machine with the same name.
         node.sh("touch " + STORAGE + "/holdfast-pve1-20250101T000000Z.tar.gz");
         String first = copies(node).getLast();
         for (int i = 0; i < 2; i++) {
@@ -123,19 +130,19 @@ final class BackupRealTest {
     private static void whatFailsLeavesTheOldCopies(RealNode node) {
         List<String> before = copies(node);
         node.exec("cat /dev/zero >/mnt/nas/full");
-        assertThat(trouble(node)).contains(STORAGE + " is full: 0 KiB are left");
+        assertThat(trouble(node)).contains(STORAGE + " is full: 0 KiB are free");
         assertThat(copies(node)).isEqualTo(before);
         node.sh("rm /mnt/nas/full");
 
         node.hangClusterFiles();
-        assertThat(trouble(node)).contains("/etc/pve is not mounted, or does not answer");
+        assertThat(trouble(node)).contains("/etc/pve is not mounted or does not respond");
         node.resumeClusterFiles();
 
         node.sh("mkdir /mnt/aside && mount --move /mnt/nas /mnt/aside");
-        assertThat(trouble(node)).contains("is the storage mounted?");
+        assertThat(trouble(node)).contains("check that the storage is mounted");
         assertThat(node.sh("ls -A /mnt/nas")).isEmpty();
         node.sh("rmdir /mnt/nas");
-        assertThat(trouble(node)).contains("/mnt/nas is not there");
+        assertThat(trouble(node)).contains("/mnt/nas does not exist");
         node.sh("mkdir /mnt/nas && mount --move /mnt/aside /mnt/nas");
 
         assertThat(copies(node)).isEqualTo(before);
@@ -167,7 +174,7 @@ final class BackupRealTest {
         node.sh("rm -r /etc/holdfast /var/lib/holdfast-backup/trouble && systemctl restart pve-cluster");
     }
 
-    /** The other member, as a machine that keeps copies: with less room on the line than a copy needs, and then with enough. */
+    /** Uses the other member as the backup target: first with a truncated transfer, then with a complete one. */
     private static void anotherMachineGetsThem(RealCluster cluster, RealFix fix) {
         RealNode node = cluster.node("pve1");
         RealNode keeper = cluster.node("pve2");
@@ -191,7 +198,7 @@ final class BackupRealTest {
 
         Invocation cut = fix(fix, policy);
         assertThat(cut.code()).isNotZero();
-        assertThat(cut.out() + cut.err()).contains("does not give back what was written there");
+        assertThat((cut.out() + cut.err()).replaceAll("\\s+", " ")).contains("differs from what was written");
         assertThat(keeper.sh("ls -A /home/ops/copies")).isEmpty();
 
         keeper.sh("rm /tmp/cuts");
@@ -209,7 +216,7 @@ final class BackupRealTest {
         return node.sh("ls -A " + STORAGE).lines().toList();
     }
 
-    /** What a run that must fail says. */
+    /** Runs a backup that must fail, and returns its error message. */
     private static String trouble(RealNode node) {
         Ran ran = node.exec("systemctl start holdfast-backup");
         assertThat(ran.exit()).isNotZero();

@@ -22,19 +22,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A fix holds a tunnel for each node, and needs another one before the node's timer runs out. */
+/** A fix holds one tunnel per node, and needs a second one before the node's rollback timer expires. */
 @Timeout(300)
 @Tag("integration")
 @Tag("exhaustive")
 final class BehindJumpHostTest extends OwnState {
 
-    /** The canary, ten for the tunnels that any jump host is asked for, and two who wait. */
+    /** One canary, ten nodes for the initial tunnel limit of a jump host, and two that must wait. */
     private static PracticeCluster fleet() throws IOException {
         return PracticeCluster.fleet(
                 Collections.nCopies(13, 1).stream().mapToInt(size -> size).toArray());
     }
 
-    /** Starts the API of each. With so long a ConnectTimeout nobody is let in because all stand still. */
+    /**
+     * Starts the API on each node. The long ConnectTimeout prevents a waiting node from being admitted just because all
+     * others are stalled.
+     */
     private static Invocation fix(PracticeCluster fleet) throws IOException {
         KeyPair key = PracticeNode.newKey();
         try (SshServer gate = SshServer.setUpDefaultServer()) {
@@ -56,9 +59,9 @@ final class BehindJumpHostTest extends OwnState {
         }
     }
 
-    /** After quick logins there would be tunnels for all. */
+    /** With fast logins, the limit would grow to one tunnel per node. */
     @Test
-    void moreNodesThanTunnelsAreFixedAndProved() throws IOException {
+    void moreNodesThanTunnelsAreFixedAndVerified() throws IOException {
         try (PracticeCluster fleet = fleet()) {
             fleet.nodes().forEach(node -> node.fault(new Fault.SlowLogin()));
             Invocation run = fix(fleet);
@@ -69,7 +72,7 @@ final class BehindJumpHostTest extends OwnState {
     }
 
     @Test
-    void whoStillWaitsForATunnelWhenOthersFailIsNotTouched() throws IOException, JournalException {
+    void nodeWaitingForTunnelIsSkippedWhenOthersFail() throws IOException, JournalException {
         try (PracticeCluster fleet = fleet()) {
             fleet.nodes().stream().skip(1).forEach(node -> node.file("/state/pveproxy.broken", "Job failed\n"));
             Invocation run = fix(fleet);

@@ -37,11 +37,11 @@ final class EveryFixRealTest {
             "backup.script", "the withdrawn script damages pmxcfs and is never restored",
             "cluster.member-login", "an undo would lock a member out, so the health check rolls it back");
 
-    /** Fixes with an expensive set-up, which their regression tests apply, undo and compare. */
+    /** Fixes with an expensive setup, which their regression tests apply, undo and compare. */
     private static final Map<String, Method> IN_REGRESSION_TESTS = Map.of(
             "backup.cluster-config", method(BackupRealTest.class, "backupIsCompleteAndDoesNotDamagePmxcfs"),
             "firewall.enabled",
-                    method(FirewallInUseRealTest.class, "whatIsInUseKeepsWorkingAndUndoRestoresKernelSettings"),
+                    method(FirewallInUseRealTest.class, "activeServicesKeepWorkingAndUndoRestoresKernelSettings"),
             "host.brute-force", method(Fail2banRealTest.class, "fixKeepsExemptionsAndUndoRestoresTheNode"));
 
     @Immutable
@@ -170,7 +170,7 @@ final class EveryFixRealTest {
     @ParameterizedTest
     @EnumSource(Scenario.class)
     @Tag("containers")
-    void undoRestoresTheNodes(Scenario scenario) throws JournalException {
+    void undoRestoresNodes(Scenario scenario) throws JournalException {
         fixAndUndo(scenario, scenario.release);
     }
 
@@ -178,7 +178,7 @@ final class EveryFixRealTest {
     @EnumSource(Scenario.class)
     @Tag("containers")
     @Tag("exhaustive")
-    void undoRestoresTheNodesOfTheOtherRelease(Scenario scenario) throws JournalException {
+    void undoRestoresNodesOnOtherRelease(Scenario scenario) throws JournalException {
         fixAndUndo(scenario, scenario.release == Release.BOOKWORM ? Release.TRIXIE : Release.BOOKWORM);
     }
 
@@ -218,7 +218,7 @@ final class EveryFixRealTest {
     }
 
     @Test
-    void everyCheckWithAFixIsListed() {
+    void everyFixableCheckIsCovered() {
         List<String> listed = new ArrayList<>(IRREVERSIBLE.keySet());
         listed.addAll(IN_REGRESSION_TESTS.keySet());
         Stream.of(Scenario.values()).forEach(scenario -> listed.addAll(List.of(scenario.checks.split(","))));

@@ -55,7 +55,7 @@ final class Fail2banRealTest {
     @ParameterizedTest
     @EnumSource(Release.class)
     @Tag("exhaustive")
-    void fixUndoAndUpgrade(Release release) {
+    void fixUndoAndUpgradeWorkOnEveryRelease(Release release) {
         try (RealCluster lab = RealCluster.standalone(1, release)) {
             RealNode node = lab.node("pve1");
             RealFix fix = new RealFix(lab, directory);
@@ -148,7 +148,7 @@ final class Fail2banRealTest {
         return run;
     }
 
-    /** The plan that earlier versions made. */
+    /** The plan that earlier versions created. */
     private static Plan oldFix(TargetPlan template) {
         Optional<String> jail = Optional.of("""
                 # Written by holdfast for the check host.brute-force.

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** What tests of fixes on embedded nodes share. */
+/** Shared helpers for tests of fixes on embedded nodes. */
 public final class FixBench {
 
     static final String ROOT_LOGIN = "/etc/ssh/sshd_config.d/00-holdfast-root-login.conf";
@@ -34,7 +34,7 @@ public final class FixBench {
 
     private FixBench() {}
 
-    /** A verb as ops, who becomes root. */
+    /** Runs a command as ops, with sudo. */
     static Invocation run(PracticeCluster cluster, String verb, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 verb,
@@ -49,7 +49,7 @@ public final class FixBench {
         return Program.of(cluster).run(words);
     }
 
-    /** A fix that nobody is asked about. */
+    /** Runs a fix without the confirmation prompt. */
     static Invocation fix(PracticeCluster cluster, String... more) {
         return run(
                 cluster,
@@ -64,7 +64,7 @@ public final class FixBench {
                 Stream.concat(Stream.of("--check", "--diff"), Stream.of(more)).toArray(String[]::new));
     }
 
-    /** The report of a fix with {@code --format json}, held to the schema that ships. */
+    /** Returns the report of a fix with {@code --format json}, validated against the shipped schema. */
     static JsonNode report(Invocation run) {
         assertThat(SCHEMA.validate(run.out(), InputFormat.JSON))
                 .as("against the shipped schema: %s", run.out())
@@ -73,14 +73,13 @@ public final class FixBench {
         return run.json();
     }
 
-    /** The journal's run that an output names at its end; reading it proves the chain. */
+    /** Returns the journal of the run that the output names. Reading it verifies the hash chain. */
     static RecordedRun journal(Invocation run) throws JournalException {
         Matcher id = TO_UNDO.matcher(run.out());
         assertThat(id.find()).as(run.out() + run.err()).isTrue();
         return run.program().runs().read(id.group(1));
     }
 
-    /** The newest run. */
     static RecordedRun newest(PracticeCluster cluster) throws JournalException {
         String id = Program.of(cluster)
                 .runs()
@@ -94,14 +93,14 @@ public final class FixBench {
         return Program.of(cluster).runs().read(id);
     }
 
-    /** The targets that ended in a state, in the journal's order. */
+    /** Returns the targets that ended in the given state, in journal order. */
     static List<String> ended(RecordedRun run, Entry.State state) {
         return run.targets().stream()
                 .filter(target -> run.stateOf(target).filter(state::equals).isPresent())
                 .toList();
     }
 
-    /** Every file of the node's configuration, with mode and content. */
+    /** Returns every configuration file of the node, with mode and content. */
     public static SortedMap<String, String> configuration(PracticeNode node) {
         SortedMap<String, String> files = new TreeMap<>();
         for (Map.Entry<String, String> file : node.snapshot().entrySet()) {

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What can go wrong in the middle of a fix, at each of its steps, on a real cluster of three as the installer leaves
- * it: the node ends as it was, or as planned, never between.
+ * Injects faults at each step of a fix, on a freshly installed three-node cluster. The node must end up either
+ * unchanged or fully changed.
  */
 @Tag("containers")
 @Tag("exhaustive")
@@ -41,26 +41,28 @@ class FixFaultsTest {
 
     private static final String SSHD = "sshd.root-login,sshd.password-authentication";
 
-    /** The steps of a fix of sshd on a cluster's member; the second health check is the verification. */
+    /**
+     * The steps of an sshd fix on a cluster member, as displayed. The second health check is part of the verification.
+     */
     private static final List<String> STEPS = List.of(
             "log in",
-            "ask for quorum",
+            "check quorum",
             "health check",
             "lock",
             "write",
             "validate",
-            "judge the merged files",
-            "arm the rollback",
+            "evaluate the merged files",
+            "arm the rollback timer",
             "reload",
-            "check again",
-            "log in anew",
+            "re-run the checks",
+            "verify a new login",
             "health check/2",
             "confirm");
 
     private RealCluster cluster;
     private RealFix fix;
 
-    /** Plans of sshd's two fixes, by node: they hold as long as the node is brought back to where it was. */
+    /** Plans for the two sshd fixes, by node. They stay valid as long as each test restores the node. */
     private final Map<String, Plan> plans = new ConcurrentHashMap<>();
 
     private final Map<String, NodeState> before = new ConcurrentHashMap<>();
@@ -96,7 +98,7 @@ class FixFaultsTest {
         return plan;
     }
 
-    /** As before in every byte, with sshd obeying it: root gets in by key from here, as the installer leaves it. */
+    /** Asserts that every byte is restored and that sshd uses it: root can log in with a key, as after installation. */
     private void assertAsBefore(RealNode node, String what) {
         before(node).assertStillOn(node, what);
         assertThat(fix.getsIn(node, "ops")).as(what).isTrue();
@@ -107,17 +109,17 @@ class FixFaultsTest {
         return Objects.requireNonNull(before.get(node.name()));
     }
 
-    /** Takes a confirmed change back with nothing but the node's own script, as docs/safety.md tells it. */
+    /** Undoes a confirmed change using only the node's own script, as described in docs/safety.md. */
     private void takeBack(RealNode node, RealFix.Run run, String what) {
         assertThat(NodeState.leftovers(node)).as(what).isEmpty();
         assertThat(fix.getsIn(node, "ops")).as(what).isTrue();
         assertThat(fix.getsIn(node, "root")).as(what).isFalse();
         assertThat(node.sh("sh %s/rollback --anyway".formatted(run.directory())))
                 .contains("@outcome undone");
-        assertAsBefore(node, what + ", taken back");
+        assertAsBefore(node, what + ", undone");
     }
 
-    /** Spreads cases over the members, which are tried side by side; each node's cases follow each other. */
+    /** Distributes the cases across the members. Members run in parallel, and each runs its cases sequentially. */
     private void onTheMembers(List<String> cases, BiConsumer<RealNode, String> work) {
         ConcurrentLinkedQueue<String> left = new ConcurrentLinkedQueue<>(cases);
         try (ExecutorService threads = Executors.newFixedThreadPool(3)) {
@@ -143,7 +145,7 @@ class FixFaultsTest {
     }
 
     @Test
-    void withoutAFaultEveryStepComesInThisOrder() {
+    void stepsRunInOrderWithoutFaults() {
         RealFix.Run run = fix.run();
         Outcome outcome = run.one(plan(node(1)));
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.APPLIED);
@@ -153,17 +155,17 @@ class FixFaultsTest {
     }
 
     @Test
-    void aCutConnectionAtAnyStepLeavesNothingHalf() {
+    void lostConnectionAtAnyStepLeavesNoPartialChange() {
         onTheMembers(STEPS, (node, step) -> {
             RealFix.Run run = fix.run();
-            // For as long as it takes to get into the middle of the step, and of the rollback.
+            // Long enough to interrupt both the step and the rollback.
             run.at(
                     step,
                     () -> node.sh(
                             "(timeout 2 sh -c 'while :; do pkill -9 -f \"[s]shd: ops\"; sleep 0.1; done' >/dev/null 2>&1 &)"));
             Outcome outcome = run.one(plan(node));
             String what = "cut at '%s': %s %s".formatted(step, outcome.state(), outcome.message());
-            node.await("at peace", "! pgrep -f '[w]hile :; do pkill'");
+            node.await("no longer killing connections", "! pgrep -f '[w]hile :; do pkill'");
             settle(node, run);
             if (outcome.state() == State.APPLIED) {
                 takeBack(node, run, what);
@@ -177,10 +179,10 @@ class FixFaultsTest {
     }
 
     @Test
-    void anAnswerThatIsLostWhileTheNodeTakesItsLockLeavesNoLock() {
+    void responseLostWhileLockingLeavesNoLock() {
         RealNode node = node(1);
         RealFix.Run run = fix.run();
-        // The script goes on to its end without the connection that it came by.
+        // The script runs to completion after its connection is gone.
         run.at(
                 "lock",
                 () -> node.sh(
@@ -191,9 +193,9 @@ class FixFaultsTest {
         assertAsBefore(node, outcome.message());
     }
 
-    /** Has the node's own guard do its work now instead of in minutes, where one still waits. */
+    /** Triggers any pending rollback timer now instead of in several minutes. */
     private static void settle(RealNode node, RealFix.Run run) {
-        // A rollback that is under way stops the timers itself.
+        // A rollback in progress stops the timers itself.
         awaitRollback(node, run);
         node.sh(
                 "for t in $(systemctl list-units --plain --no-legend 'holdfast-guard-%1$s-*.timer' | awk '{ print $1 }'); do systemctl start --wait \"${t%%.timer}.service\"; done"
@@ -206,9 +208,9 @@ class FixFaultsTest {
     }
 
     @Test
-    void aControllerThatDiesAtAnyStepLeavesTheRestToTheNode() {
+    void nodeRollsBackWhenControllerDiesAtAnyStep() {
         onTheMembers(STEPS, (node, step) -> {
-            boolean armed = STEPS.indexOf(step) > STEPS.indexOf("arm the rollback");
+            boolean armed = STEPS.indexOf(step) > STEPS.indexOf("arm the rollback timer");
             RealFix.Run run = fix.run().diesAt(step);
             if (armed) {
                 run.within(RealFix.SHORT);
@@ -224,7 +226,7 @@ class FixFaultsTest {
                     .anyMatch(line -> line.startsWith("holdfast-guard-" + run.id))
                     .contains("/var/lib/holdfast/lock", "/etc/systemd/system/holdfast-rollback-" + run.id + ".service");
             if (armed) {
-                node.await("as before by itself", "[ -e %s/restored ]".formatted(run.directory()));
+                node.await("rolled back automatically", "[ -e %s/restored ]".formatted(run.directory()));
             }
             settle(node, run);
             assertAsBefore(node, what);
@@ -232,13 +234,13 @@ class FixFaultsTest {
     }
 
     /**
-     * Something that goes wrong at a step.
+     * A fault that is injected at a step.
      *
-     * @param name what it is
-     * @param step at whose beginning it happens
-     * @param fault a shell command on the node
-     * @param mend what takes it away again, after the run
-     * @param words what the outcome has to say
+     * @param name description of the fault
+     * @param step the step at whose start it is injected
+     * @param fault a shell command to run on the node
+     * @param mend the command that removes the fault after the run
+     * @param words text that the outcome must contain
      */
     private record Fault(String name, String step, String fault, String mend, List<String> words) {}
 
@@ -250,7 +252,7 @@ class FixFaultsTest {
 
     private static final List<Fault> FAULTS = List.of(
             fault(
-                    "a broken line in somebody else's file",
+                    "a broken line in another file",
                     "validate",
                     "echo 'Nonsense yes' >" + DROP_INS + "/zz-broken.conf",
                     "rm " + DROP_INS + "/zz-broken.conf",
@@ -260,10 +262,10 @@ class FixFaultsTest {
                     "Nonsense"),
             fault(
                     "an earlier file that wins",
-                    "judge the merged files",
+                    "evaluate the merged files",
                     "echo 'PermitRootLogin yes' >" + DROP_INS + "/00-a-first.conf",
                     "rm " + DROP_INS + "/00-a-first.conf",
-                    "judge the merged files: ",
+                    "evaluate the merged files: ",
                     "sshd.root-login would still fail",
                     DROP_INS + "/00-a-first.conf:1"),
             fault(
@@ -275,14 +277,14 @@ class FixFaultsTest {
                     "could not be reloaded"),
             fault(
                     "new connections are dropped",
-                    "log in anew",
+                    "verify a new login",
                     "iptables-legacy -I INPUT -p tcp --dport 22 --syn -s @CONTROLLER@ -j DROP",
                     "iptables-legacy -D INPUT -p tcp --dport 22 --syn -s @CONTROLLER@ -j DROP",
                     "a new login on",
                     "failed"),
             fault(
-                    "the keys are taken away, and our file is edited",
-                    "log in anew",
+                    "the keys are removed, and our file is edited",
+                    "verify a new login",
                     "mv ~ops/.ssh/authorized_keys ~ops/.ssh/away; echo '# mine' >>" + DROP_INS
                             + "/00-holdfast-root-login.conf",
                     "mv ~ops/.ssh/away ~ops/.ssh/authorized_keys; grep -q '# mine' /var/lib/holdfast/@RUN@/files/*/superseded; rm /var/lib/holdfast/@RUN@/files/*/superseded",
@@ -290,36 +292,36 @@ class FixFaultsTest {
                     "permission denied"),
             fault(
                     "another key",
-                    "log in anew",
+                    "verify a new login",
                     "cp -p ~ops/.ssh/authorized_keys ~ops/.ssh/away; sed -i 's/ AAAAC3/ AAAAC4/' ~ops/.ssh/authorized_keys",
                     "mv ~ops/.ssh/away ~ops/.ssh/authorized_keys",
                     "a new login on",
                     "permission denied"),
             fault(
-                    "members do not get out",
+                    "members reject outbound SSH",
                     "health check/2",
                     "iptables-legacy -I OUTPUT -p tcp --dport 22 --syn -j REJECT --reject-with tcp-reset",
                     "iptables-legacy -D OUTPUT -p tcp --dport 22 --syn -j REJECT --reject-with tcp-reset",
-                    "root's login between",
-                    "does not work any more"),
+                    "root login between",
+                    "no longer works"),
             fault(
-                    "members do not get in",
+                    "members reject inbound SSH",
                     "health check/2",
                     "iptables-legacy -I INPUT -p tcp --dport 22 --syn ! -s @CONTROLLER@ -j REJECT --reject-with tcp-reset",
                     "iptables-legacy -D INPUT -p tcp --dport 22 --syn ! -s @CONTROLLER@ -j REJECT --reject-with tcp-reset",
-                    "root's login between",
-                    "does not work any more"),
+                    "root login between",
+                    "no longer works"),
             fault(
-                    "the proof takes longer than the node waits",
+                    "verification outlasts the rollback timer",
                     "confirm",
                     "systemctl start --wait holdfast-guard-@RUN@-2.service",
                     ":",
                     "confirm: ",
-                    "the timer on the node has put everything back meanwhile"));
+                    "the rollback timer expired and the node has rolled back"));
 
     @Test
-    void whateverFailsIsPutBackAndNamed() {
-        // A member that the others cannot reach spoils their proofs: one after the other.
+    void everyFailureIsRolledBackAndReported() {
+        // An unreachable member would fail the verification on the others, so these run sequentially.
         FAULTS.stream().filter(fault -> fault.name().startsWith("members")).forEach(fault -> goesWrong(node(1), fault));
         List<Fault> others = FAULTS.stream()
                 .filter(fault -> !fault.name().startsWith("members"))
@@ -336,12 +338,12 @@ class FixFaultsTest {
     private void goesWrong(RealNode node, Fault fault) {
         RealFix.Run run = fix.run();
         if (fault.fault().startsWith("iptables")) {
-            // Whoever does not answer is asked again until shortly before the end.
+            // An unresponsive node is retried until shortly before the timer expires.
             run.within(RealFix.SHORT);
         }
         if (fault.step().equals("reload")) {
             // The rollback has to reload sshd too.
-            run.at("put everything back", () -> node.sh(fault.mend()));
+            run.at("roll back", () -> node.sh(fault.mend()));
         }
         run.at(fault.step(), () -> node.sh("set -e; " + filled(fault.fault(), run)));
         Outcome outcome;
@@ -361,9 +363,10 @@ class FixFaultsTest {
     }
 
     @Test
-    void aBreakGlassUserWhoIsShutOutStopsTheFix() {
+    void lockedOutBreakGlassUserTriggersRollback() {
         RealNode node = node(2);
-        RealFix.Run run = fix.run().at("log in anew", () -> node.sh("mv ~noisy/.ssh/authorized_keys ~noisy/away"));
+        RealFix.Run run =
+                fix.run().at("verify a new login", () -> node.sh("mv ~noisy/.ssh/authorized_keys ~noisy/away"));
         Outcome outcome;
         try {
             outcome = run.one(fix.plan("sshd: { break_glass: [ops, noisy] }", SSHD, node));
@@ -371,21 +374,21 @@ class FixFaultsTest {
             node.sh("mv ~noisy/away ~noisy/.ssh/authorized_keys");
         }
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.ROLLED_BACK);
-        assertThat(outcome.message()).contains("the break-glass user noisy cannot get into pve2 any more");
+        assertThat(outcome.message()).contains("break-glass user noisy can no longer log in to pve2");
         assertAsBefore(node, outcome.message());
     }
 
     @Test
-    void aNodeThatCannotBeReachedAnyMoreRestoresItself() {
+    void unreachableNodeRollsBackAutomatically() {
         RealNode node = node(3);
         String drop = "INPUT -p tcp --dport 22 -s %s -j DROP".formatted(cluster.controller());
         RealFix.Run run =
-                fix.run().within(RealFix.SHORT).at("log in anew", () -> node.sh("iptables-legacy -I " + drop));
+                fix.run().within(RealFix.SHORT).at("verify a new login", () -> node.sh("iptables-legacy -I " + drop));
         Outcome outcome;
         try {
             outcome = run.one(plan(node));
             assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.UNCONFIRMED);
-            assertThat(outcome.message()).contains("could not be read back", run.directory());
+            assertThat(outcome.message()).contains("the rollback could not be verified", run.directory());
             before(node).assertStillOn(node, outcome.message());
         } finally {
             node.sh("iptables-legacy -D " + drop);
@@ -393,9 +396,9 @@ class FixFaultsTest {
         assertAsBefore(node, outcome.message());
     }
 
-    // ------------------------------------------------------------------ a full disk
+    // ------------------------------------------------------------------ full disk
 
-    /** Small file systems are filled, never the machine's own. */
+    /** Only small dedicated file systems are filled, never the machine's own. */
     private static void mount(RealNode node, String directory, int kilobytes) {
         node.sh(
                 "set -e; d=%1$s; mkdir -p -m 0700 $d; m=$(stat -c %%a $d); t=$(mktemp -d); cp -a $d/. $t/; mount -t tmpfs -o size=%2$dk,mode=$m none $d; cp -a $t/. $d/; rm -rf $t"
@@ -411,35 +414,36 @@ class FixFaultsTest {
     }
 
     @Test
-    void aFullDiskBelowTheStateOfRuns() {
-        onTheMembers(List.of("log in", "write", "validate", "arm the rollback", "reload", "confirm"), (node, step) -> {
-            String base = "/var/lib/holdfast";
-            RealFix.Run run = fix.run().at(step, () -> fill(node, base));
-            Outcome outcome;
-            String what;
-            mount(node, base, 2048);
-            try {
-                outcome = run.one(plan(node));
-                what = "no space at '%s': %s %s".formatted(step, outcome.state(), outcome.message());
-                node.sh("rm " + base + "/fill");
-                if (outcome.state() == State.APPLIED) {
-                    takeBack(node, run, what);
-                } else {
-                    assertThat(outcome.state())
-                            .as(what)
-                            .isEqualTo(step.equals("log in") ? State.REFUSED : State.ROLLED_BACK);
-                    assertThat(outcome.message()).contains("disk full");
+    void fullStateDirectoryLeavesNoPartialChange() {
+        onTheMembers(
+                List.of("log in", "write", "validate", "arm the rollback timer", "reload", "confirm"), (node, step) -> {
+                    String base = "/var/lib/holdfast";
+                    RealFix.Run run = fix.run().at(step, () -> fill(node, base));
+                    Outcome outcome;
+                    String what;
+                    mount(node, base, 2048);
+                    try {
+                        outcome = run.one(plan(node));
+                        what = "no space at '%s': %s %s".formatted(step, outcome.state(), outcome.message());
+                        node.sh("rm " + base + "/fill");
+                        if (outcome.state() == State.APPLIED) {
+                            takeBack(node, run, what);
+                        } else {
+                            assertThat(outcome.state())
+                                    .as(what)
+                                    .isEqualTo(step.equals("log in") ? State.REFUSED : State.ROLLED_BACK);
+                            assertThat(outcome.message()).contains("disk full");
+                            assertAsBefore(node, what);
+                        }
+                    } finally {
+                        unmount(node, base);
+                    }
                     assertAsBefore(node, what);
-                }
-            } finally {
-                unmount(node, base);
-            }
-            assertAsBefore(node, what);
-        });
+                });
     }
 
     @Test
-    void aFullDiskWhereTheFilesAre() {
+    void fullTargetDirectoryTriggersRollback() {
         RealNode node = node(1);
         mount(node, DROP_INS, 64);
         try {
@@ -455,16 +459,16 @@ class FixFaultsTest {
     }
 
     @Test
-    void theWayBackNeedsNoSpaceWhereTheFilesAre() {
+    void rollbackNeedsNoSpaceInTargetDirectory() {
         RealNode node = node(2);
         mount(node, "/etc/ssh", 1024);
         try {
-            // Two settings before the Include: the main file is edited too, and has to be put back.
+            // With two settings before the Include, the main file is edited too and must be restored.
             node.sh(
                     "sed -i '/^Include/d' /etc/ssh/sshd_config; printf '\\nInclude /etc/ssh/sshd_config.d/*.conf\\n' >>/etc/ssh/sshd_config; chmod 0640 /etc/ssh/sshd_config; systemctl reload ssh && sleep 0.5");
             NodeState moved = NodeState.of(node);
             Plan plan = fix.plan("", SSHD, node);
-            RealFix.Run run = fix.run().at("log in anew", () -> {
+            RealFix.Run run = fix.run().at("verify a new login", () -> {
                 fill(node, "/etc/ssh");
                 node.sh("mv ~ops/.ssh/authorized_keys ~ops/.ssh/away");
             });
@@ -479,17 +483,17 @@ class FixFaultsTest {
         assertAsBefore(node, "unmounted");
     }
 
-    // ------------------------------------------------------------------ a reboot
+    // ------------------------------------------------------------------ reboot
 
     @Test
-    void aRebootInTheMiddlePutsEverythingBack() {
+    void rebootDuringFixTriggersRollback() {
         RealNode node = node(3);
-        for (String step : List.of("validate", "log in anew")) {
+        for (String step : List.of("validate", "verify a new login")) {
             RealFix.Run run = fix.run().at(step, node::reboot);
             Outcome outcome = run.one(plan(node));
             String what = "rebooted at '%s': %s %s".formatted(step, outcome.state(), outcome.message());
             assertThat(outcome.state()).as(what).isEqualTo(State.ROLLED_BACK);
-            // The boot unit may still wait for the rollback that the controller has started.
+            // The boot-time unit may still be waiting for the rollback that the controller started.
             awaitRollback(node, run);
             assertAsBefore(node, what);
             cluster.onEveryNode(RealNode::awaitQuorate);
@@ -499,16 +503,16 @@ class FixFaultsTest {
             throw new RealFix.Dead();
         });
         run.untilDeath(plan(node));
-        node.await("as before by itself", "[ -e %s/restored ]".formatted(run.directory()));
+        node.await("rolled back automatically", "[ -e %s/restored ]".formatted(run.directory()));
         settle(node, run);
         assertAsBefore(node, "rebooted at 'confirm', with the controller dead");
         cluster.onEveryNode(RealNode::awaitQuorate);
     }
 
     @Test
-    void aRebootTakesNothingBackThatALaterRunHasConfirmed() {
+    void rebootDoesNotRollBackChangeConfirmedByLaterRun() {
         RealNode node = node(2);
-        // /etc takes no writes any more in the middle of a fix, so that its unit for the next boot stays there.
+        // /etc becomes read-only during a fix, so its boot-time rollback unit is left behind.
         RealFix.Run broken =
                 fix.run().at("write", () -> node.sh("mount --rbind /etc /etc && mount -o remount,bind,ro /etc"));
         Outcome outcome;
@@ -525,32 +529,33 @@ class FixFaultsTest {
         outcome = confirmed.one(plan(node));
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.APPLIED);
         assertThat(confirmed.notes)
-                .anyMatch(note -> note.contains("run %s had left its unit for the next boot".formatted(broken.id)));
+                .anyMatch(note -> note.contains(
+                        "removed the boot-time rollback unit that run %s left enabled".formatted(broken.id)));
         NodeState whole = NodeState.of(node);
         node.reboot();
         whole.assertStillOn(node, "rebooted");
-        assertThat(node.sh("sh %s/rollback".formatted(broken.directory()))).contains("nothing is put back");
-        whole.assertStillOn(node, "put back by hand");
+        assertThat(node.sh("sh %s/rollback".formatted(broken.directory()))).contains("nothing was rolled back");
+        whole.assertStillOn(node, "rolled back manually");
         cluster.onEveryNode(RealNode::awaitQuorate);
         takeBack(node, confirmed, "rebooted");
     }
 
-    // ------------------------------------------------------------------ the firewall's daemon
+    // ------------------------------------------------------------------ firewall daemon
 
-    /** The rollback reloads it a second time, while it executes itself anew or is just about to. */
+    /** The rollback reloads the daemon a second time, just before or while it re-executes itself. */
     @Test
-    void theFirewallOutlivesARollbackRightAfterItsReload() {
+    void firewallSurvivesRollbackRightAfterReload() {
         RealNode node = node(1);
         Plan plan = fix.plan("", "firewall.enabled", node(1), node(2), node(3));
         assertThat(plan.targets()).as("%s", plan.refusals()).hasSize(1);
         Map<String, Runnable> hands = Map.of(
-                "check again",
+                "re-run the checks",
                 () -> Thread.currentThread().interrupt(),
                 "reload",
                 () -> node.sh(
                         "kill -STOP $(pidof pmxcfs); (sleep 18; kill -CONT $(pidof pmxcfs)) >/dev/null 2>&1 & sleep 3"));
         hands.forEach((step, hand) -> {
-            // Over while the file system stands still.
+            // The timer expires while the file system is frozen.
             Outcome outcome =
                     fix.run().within(Duration.ofSeconds(12)).at(step, hand).one(plan);
             String what = "at '%s': %s %s".formatted(step, outcome.state(), outcome.message());
@@ -563,37 +568,39 @@ class FixFaultsTest {
         });
     }
 
-    // ------------------------------------------------------------------ the lock
+    // ------------------------------------------------------------------ lock
 
     @Test
-    void aSecondRunIsToldWhoHoldsTheNodeAndSinceWhen() {
+    void secondRunReportsLockHolderAndLockAge() {
         RealNode node = node(1);
         AtomicReference<Outcome> second = new AtomicReference<>();
         RealFix.Run run = fix.run();
-        run.at("log in anew", () -> second.set(fix.run().one(plan(node))));
+        run.at("verify a new login", () -> second.set(fix.run().one(plan(node))));
         Outcome first = run.one(plan(node));
         assertThat(first.state()).as(first.message()).isEqualTo(State.APPLIED);
         Outcome refused = Objects.requireNonNull(second.get());
         assertThat(refused.state()).as(refused.message()).isEqualTo(State.REFUSED);
         assertThat(refused.message())
-                .contains("run " + run.id + " of tester on desk holds the lock of this node since 20", " s ago)");
+                .contains("run " + run.id + " by tester on desk has held the lock on this node since 20", " s ago)");
         takeBack(node, run, "two runs");
     }
 
     @Test
-    void theLockOfARunThatDiedBeforeItChangedAnythingIsTakenOver() {
+    void lockOfRunThatDiedBeforeAnyChangeIsTakenOver() {
         RealNode node = node(2);
         RealFix.Run dead = fix.run().diesAt("write");
         dead.untilDeath(plan(node));
         stopGuard(node, dead);
         RealFix.Run soon = fix.run();
-        assertThat(soon.one(plan(node)).message()).contains("run " + dead.id, "holds the lock");
+        assertThat(soon.one(plan(node)).message()).contains("run " + dead.id, "has held the lock");
         node.sh("touch -d '2 minutes ago' /var/lib/holdfast/lock");
         RealFix.Run later = fix.run();
         Outcome outcome = later.one(plan(node));
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.APPLIED);
-        assertThat(later.notes).anyMatch(note -> note.contains("run " + dead.id + " died before it changed anything"));
-        // The dead run's unit for the next boot goes with what else it left.
+        assertThat(later.notes)
+                .anyMatch(
+                        note -> note.contains("run " + dead.id + ", which was interrupted before it changed anything"));
+        // The rollback script also removes the dead run's boot-time unit.
         node.sh("sh %s/rollback".formatted(dead.directory()));
         takeBack(node, later, "taken over");
     }
@@ -603,28 +610,28 @@ class FixFaultsTest {
     }
 
     @Test
-    void theLockOfARunThatDiedInTheMiddleIsExplained() {
+    void staleLockOfInterruptedRunIsExplained() {
         RealNode node = node(3);
-        RealFix.Run dead = fix.run().diesAt("log in anew");
+        RealFix.Run dead = fix.run().diesAt("verify a new login");
         dead.untilDeath(plan(node));
         stopGuard(node, dead);
         Outcome refused = fix.run().one(plan(node));
         assertThat(refused.state()).as(refused.message()).isEqualTo(State.REFUSED);
         assertThat(refused.message())
                 .contains(
-                        "run " + dead.id + " of tester on desk has left its lock since 20",
-                        "it died in the middle, and so did its timer",
+                        "run " + dead.id + " by tester on desk has held a stale lock since 20",
+                        "the run was interrupted and its rollback timer is no longer running",
                         "holdfast undo " + dead.id,
                         "sh %s/rollback".formatted(dead.directory()));
-        // As it says.
+        // Follow the advice in the message.
         assertThat(node.sh("sh %s/rollback".formatted(dead.directory()))).contains("@outcome undone");
-        assertAsBefore(node, "put back by hand");
+        assertAsBefore(node, "rolled back manually");
     }
 
     @Test
-    void aRunThatWasCutOffIsUndoneByTheWayBackThatItLeft() {
+    void interruptedRunIsUndoneByItsRollbackScript() {
         RealNode node = node(2);
-        RealFix.Run dead = fix.run().diesAt("log in anew");
+        RealFix.Run dead = fix.run().diesAt("verify a new login");
         dead.untilDeath(plan(node));
         stopGuard(node, dead);
         Plan undo = fix.undo(dead, node);
@@ -637,24 +644,24 @@ class FixFaultsTest {
     }
 
     @Test
-    void theLockOfARunThatHasEndedIsTakenOver() {
+    void lockOfFinishedRunIsTakenOver() {
         RealNode node = node(1);
         RealFix.Run ended = fix.run();
         assertThat(ended.one(plan(node)).state()).isEqualTo(State.APPLIED);
-        // sshd that is reloaded refuses for a moment.
+        // sshd briefly refuses connections during a reload.
         node.sh("sh %1$s/rollback --anyway && ln %1$s/holder /var/lib/holdfast/lock && sleep 1"
                 .formatted(ended.directory()));
         RealFix.Run next = fix.run();
         Outcome outcome = next.one(plan(node));
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.APPLIED);
-        assertThat(next.notes).anyMatch(note -> note.contains("run " + ended.id + " was left behind after its end"));
+        assertThat(next.notes).anyMatch(note -> note.contains("took over the stale lock of finished run " + ended.id));
         takeBack(node, next, "ended");
     }
 
     // ------------------------------------------------------------------ without timers
 
     @Test
-    void withoutSystemdsTimersAShellKeepsGuard() {
+    void shellTimerReplacesMissingSystemdTimer() {
         RealNode node = node(2);
         node.sh("chmod -x /usr/bin/systemd-run");
         try {
@@ -664,14 +671,14 @@ class FixFaultsTest {
             takeBack(node, run, "applied");
 
             Plan plan = plan(node);
-            RealFix.Run dead = fix.run().within(RealFix.SHORT).diesAt("log in anew");
+            RealFix.Run dead = fix.run().within(RealFix.SHORT).diesAt("verify a new login");
             dead.untilDeath(plan);
-            // At once: the lock is there until the node has put everything back.
-            assertThat(fix.run().one(plan).message()).contains("run " + dead.id, "holds the lock");
+            // Must run immediately: the lock exists only until the node has rolled back.
+            assertThat(fix.run().one(plan).message()).contains("run " + dead.id, "has held the lock");
             assertThat(NodeState.leftovers(node))
                     .contains(dead.directory() + "/guard.2.pid")
                     .noneMatch(line -> line.startsWith("holdfast-guard-"));
-            node.await("as before by itself", "[ -e %s/restored ]".formatted(dead.directory()));
+            node.await("rolled back automatically", "[ -e %s/restored ]".formatted(dead.directory()));
             settle(node, dead);
             assertAsBefore(node, "dead");
         } finally {
@@ -679,17 +686,17 @@ class FixFaultsTest {
         }
     }
 
-    // ------------------------------------------------------------------ quorum, and files that move
+    // ------------------------------------------------------------------ quorum and concurrent edits
 
     @Test
-    void aClusterWithoutQuorumIsNotTouched() {
+    void fixIsRefusedWithoutQuorum() {
         try {
             node(2).stopCorosync();
             node(3).stopCorosync();
             node(1).awaitNotQuorate();
             Outcome outcome = fix.run().one(plan(node(1)));
             assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.REFUSED);
-            assertThat(outcome.message()).contains("ask for quorum: ", "not quorate: 1 of 3 votes");
+            assertThat(outcome.message()).contains("check quorum: ", "not quorate: 1 of 3 votes");
         } finally {
             quorate();
         }
@@ -703,7 +710,7 @@ class FixFaultsTest {
     }
 
     @Test
-    void aMemberThatStopsBetweenTwoNodesStopsTheRollout() {
+    void memberStoppingBetweenTwoNodesAbortsRollout() {
         Plan whole = fix.plan("", SSHD, node(1), node(2), node(3));
         RealFix.Run run = fix.run().at("log in/2", () -> {
             node(3).stopCorosync();
@@ -719,31 +726,31 @@ class FixFaultsTest {
                 .extracting(Outcome::state)
                 .as("%s", outcomes.stream().map(Outcome::message).toList())
                 .containsExactly(State.APPLIED, State.REFUSED, State.NOT_TOUCHED);
-        assertThat(outcomes.get(1).message()).contains("losing this node would cost the cluster its quorum");
+        assertThat(outcomes.get(1).message()).contains("the cluster would lose quorum without this node");
         takeBack(node(1), run, "the first");
         assertAsBefore(node(2), "the second");
         assertAsBefore(node(3), "the third");
     }
 
     @Test
-    void aFileThatWasChangedSinceThePlanStopsTheFix() {
+    void fileModifiedSincePlanStopsFix() {
         RealNode node = node(1);
         String file = DROP_INS + "/00-holdfast-root-login.conf";
-        node.writeFile(file, "# somebody's own\n");
+        node.writeFile(file, "# edited manually\n");
         NodeState theirs = NodeState.of(node);
         try {
             Outcome outcome = fix.run().one(plan(node));
             assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.REFUSED);
-            assertThat(outcome.message()).contains(file + " was changed since it was planned");
+            assertThat(outcome.message()).contains(file + " has been modified since the plan was created");
             theirs.assertStillOn(node, outcome.message());
         } finally {
             node.sh("rm " + file);
         }
-        // The same between the lock and the write.
-        RealFix.Run run = fix.run().at("write", () -> node.writeFile(file, "# somebody's own\n"));
+        // The same, between locking and writing.
+        RealFix.Run run = fix.run().at("write", () -> node.writeFile(file, "# edited manually\n"));
         Outcome outcome = run.one(plan(node));
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.ROLLED_BACK);
-        assertThat(outcome.message()).contains(file + " was changed since it was planned");
+        assertThat(outcome.message()).contains(file + " has been modified since the plan was created");
         theirs.assertStillOn(node, outcome.message());
         node.sh("rm " + file);
         assertAsBefore(node, "without it");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A selection of fixes and faults on Debian 13 with OpenSSH 10 and systemd 257, as PVE 9, on a node that stands alone. */
+/** Selected fixes and faults on a standalone node with Debian 13, OpenSSH 10 and systemd 257, as in PVE 9. */
 @Tag("containers")
 @Tag("exhaustive")
 class FixPve9Test {
@@ -24,7 +24,7 @@ class FixPve9Test {
     private static final String ALL = SSHD + ",firewall.enabled,time.synchronized";
 
     @Test
-    void fromFailToPassToUnchangedAndWhatFailsIsPutBack(@TempDir Path directory) throws JournalException {
+    void fixesAreIdempotentAndFailuresAreRolledBack(@TempDir Path directory) throws JournalException {
         try (RealCluster cluster = RealCluster.standalone(1, Release.TRIXIE)) {
             RealNode node = cluster.nodes().get(0);
             RealFix fix = new RealFix(cluster, directory);
@@ -36,16 +36,16 @@ class FixPve9Test {
             before.assertStillOn(node, "dead before the lock");
 
             RealFix.Run shut =
-                    fix.run().at("log in anew", () -> node.sh("mv ~ops/.ssh/authorized_keys ~ops/.ssh/away"));
+                    fix.run().at("verify a new login", () -> node.sh("mv ~ops/.ssh/authorized_keys ~ops/.ssh/away"));
             Outcome outcome = shut.one(plan);
             node.sh("mv ~ops/.ssh/away ~ops/.ssh/authorized_keys");
             assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.ROLLED_BACK);
             before.assertStillOn(node, outcome.message());
 
-            RealFix.Run cut = fix.run().within(RealFix.SHORT).diesAt("check again");
+            RealFix.Run cut = fix.run().within(RealFix.SHORT).diesAt("re-run the checks");
             cut.untilDeath(plan);
             node.await(
-                    "as before by itself",
+                    "rolled back automatically",
                     "[ -e %s/restored ] && [ ! -e /var/lib/holdfast/lock ]".formatted(cut.directory()));
             node.await("done", "! pgrep -f 'holdfast/[^ *]+/rollback'");
             before.assertStillOn(node, "the controller dead");
@@ -57,7 +57,7 @@ class FixPve9Test {
             assertThat(fix.getsIn(node, "root")).isTrue();
 
             node.stopChrony();
-            // One sshd serves all connections here too, but it does not survive a reload.
+            // A single sshd still serves all connections, but it does not survive a reload.
             node.sh("systemctl disable -q --now ssh.service && systemctl enable -q --now ssh.socket");
             Invocation first = fix.fix("ops", "", "--yes", "--checks", ALL);
             assertThat(first.code()).as(first.out() + first.err()).isZero();

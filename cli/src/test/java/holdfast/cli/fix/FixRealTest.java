@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code holdfast fix} on a real cluster of three: each fix from fail to pass to unchanged, and each refusal. */
+/**
+ * {@code holdfast fix} on a real three-node cluster: each fix makes its check pass and is idempotent, and each refusal
+ * applies.
+ */
 @Tag("containers")
 class FixRealTest {
 
@@ -47,7 +50,7 @@ class FixRealTest {
         return cluster.nodes().get(number - 1);
     }
 
-    /** From fail to pass, and the second time nothing is written. */
+    /** Applies the fix, and asserts that a second run writes nothing. */
     private Invocation mended(String policy, RealNode node, String checks) {
         Invocation first = fix.fix("ops", policy, "--yes", "-l", node.name(), "--checks", checks);
         assertThat(first.code()).as(first.out() + first.err()).isZero();
@@ -65,14 +68,14 @@ class FixRealTest {
         assertThat(NodeState.leftovers(node)).isEmpty();
     }
 
-    /** Takes back every confirmed run on the node, the newest first, by the node's own scripts. */
+    /** Undoes every confirmed run on the node, newest first, using the node's own scripts. */
     private static void takeBack(RealNode node, NodeState before) {
         node.sh(
                 "for d in $(ls -td /var/lib/holdfast/*/); do if grep -qx confirmed $d/outcome; then sh $d/rollback --anyway; fi; done; rm -rf /var/lib/holdfast/*");
-        before.assertStillOn(node, "taken back");
+        before.assertStillOn(node, "undone");
     }
 
-    /** Root's login between members, as Proxmox does it. */
+    /** Logs in as root between members, as Proxmox VE does. */
     private static void reaches(RealNode from, RealNode to) {
         from.sh(
                 "f=/etc/pve/nodes/%1$s/ssh_known_hosts; [ -e $f ] || f=/etc/ssh/ssh_known_hosts; ssh -o BatchMode=yes -o HostKeyAlias=%1$s -o UserKnownHostsFile=$f root@%2$s true"
@@ -81,16 +84,16 @@ class FixRealTest {
 
     // ------------------------------------------------------------------ firewall
 
-    /** The kernel's own rules say who gets in, before and after, and the file is as it was in the end. */
+    /** Checks the kernel's rules before and after the fix, and restores the file at the end. */
     @Test
     @Tag("exhaustive")
-    void aPortThatIsOpenToEverybody() {
+    void ruleOpenToAnyAddressIsDisabled() {
         String file = "/etc/pve/firewall/cluster.fw";
         String open = "[OPTIONS]\n\nenable: 1\n\n[RULES]\n\nIN ACCEPT -p tcp -dport 8006 -log nolog # for the phone\n";
         try {
             node(1).writeFile(file, open);
             cluster.onEveryNode(node -> node.await(
-                    "open to everybody",
+                    "open to any address",
                     "iptables-legacy -S PVEFW-HOST-IN | grep -q -e '-p tcp -m tcp --dport 8006 -j RETURN'"));
 
             Invocation fixed = fix.fix(
@@ -110,7 +113,7 @@ class FixRealTest {
 
     @Test
     @Tag("exhaustive")
-    void sshdAsTheInstallerLeavesIt() {
+    void defaultSshdConfigurationIsFixed() {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
         Invocation shown = fix.fix("ops", "", "--check", "--diff", "-l", "pve1", "--checks", SSHD);
@@ -137,7 +140,7 @@ class FixRealTest {
 
     @Test
     @Tag("exhaustive")
-    void sshdWithAnIncludeThatIsMissingOrTooLate() {
+    void missingOrLateSshdIncludeIsFixed() {
         RealNode node = node(2);
         String original = node.readFile("/etc/ssh/sshd_config");
         for (String end : List.of("", "\nInclude /etc/ssh/sshd_config.d/*.conf\n")) {
@@ -155,7 +158,7 @@ class FixRealTest {
 
     @Test
     @Tag("exhaustive")
-    void sshdWithALaterBlockThatOpens() {
+    void laterPermissiveMatchBlockIsOverridden() {
         RealNode node = node(3);
         node.allowRootPasswordFrom("198.51.100.0/24");
         NodeState before = NodeState.of(node);
@@ -169,7 +172,7 @@ class FixRealTest {
 
     @Test
     @Tag("exhaustive")
-    void whatIsAppliedIsWhatWasPlanned() {
+    void appliedFilesMatchPlan() {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
         Plan plan = fix.plan("", SSHD, node);
@@ -185,7 +188,7 @@ class FixRealTest {
 
     @Test
     @Tag("exhaustive")
-    void aStoppedChronyAndOneWithoutServers() {
+    void stoppedChronyAndMissingServersAreFixed() {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
         node.stopChrony();
@@ -202,7 +205,7 @@ class FixRealTest {
 
     @Test
     @Tag("exhaustive")
-    void aMaskedApiAndAnExpiredAndAStaleCertificate() {
+    void maskedApiAndExpiredOrStaleCertificatesAreFixed() {
         RealNode node = node(2);
         NodeState before = NodeState.of(node);
         node.stopAndMaskProxy();
@@ -216,11 +219,11 @@ class FixRealTest {
         mended("", node, "certificate.*");
     }
 
-    // ------------------------------------------------------------------ the firewall
+    // ------------------------------------------------------------------ enabling the firewall
 
     @Test
     @Tag("exhaustive")
-    void theFirewallOfTheClusterWithEverythingElseKept() {
+    void enablingClusterFirewallPreservesOtherLines() {
         String text = """
                 # our own notes
                 [OPTIONS]
@@ -278,28 +281,33 @@ class FixRealTest {
     }
 
     @Test
-    void noBreakGlassNoFixOfSshd() {
+    void sshdFixIsRefusedWithoutBreakGlassLogin() {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
         String glass = "sshd: { break_glass: [%s] }";
-        refused(fix.plan(glass.formatted("root"), SSHD, node), before, node, "root is the only way in");
+        refused(fix.plan(glass.formatted("root"), SSHD, node), before, node, "only root can log in");
         refused(
                 fix.plan(glass.formatted("plain"), SSHD, node),
                 before,
                 node,
-                "plain cannot log in by key and become root");
-        refused(fix.plan(glass.formatted("nobody"), SSHD, node), before, node, "nobody cannot log in by key");
-        refused(fix.planAs("root", "", "sshd.root-login", node), before, node, "logs in as root", "lock itself out");
+                "plain cannot log in with a key and become root");
+        refused(fix.plan(glass.formatted("nobody"), SSHD, node), before, node, "nobody cannot log in with a key");
+        refused(
+                fix.planAs("root", "", "sshd.root-login", node),
+                before,
+                node,
+                "logged in as root",
+                "would lock it out");
         refused(
                 fix.planAs("root", "sshd: { root_login: prohibit-password }", SSHD, node),
                 before,
                 node,
-                "no break-glass login was proved");
+                "no break-glass login was verified");
     }
 
     @Test
     @Tag("exhaustive")
-    void anEarlierFileIsNamedNotFought() {
+    void earlierDropInIsReportedAndNotOverridden() {
         RealNode node = node(2);
         node.sshd("00-a-first.conf", "PermitRootLogin yes\nPasswordAuthentication yes\n");
         try {
@@ -308,34 +316,34 @@ class FixRealTest {
                     NodeState.of(node),
                     node,
                     DROP_INS + "00-a-first.conf",
-                    "keeps the first value");
+                    "uses the first value");
         } finally {
             node.sh("rm " + DROP_INS + "00-a-first.conf; systemctl reload ssh && sleep 0.5");
         }
     }
 
     @Test
-    void anotherProgramOnThePortLivesOn() {
+    void otherProgramOnApiPortIsNotStopped() {
         RealNode node = node(3);
         node.squatOnProxyPort();
-        refused(fix.plan("", "pveproxy.listening", node), NodeState.of(node), node, "port 8006 is held by openssl");
+        refused(fix.plan("", "pveproxy.listening", node), NodeState.of(node), node, "port 8006 is in use by openssl");
         node.sh("systemctl is-active squatter && ss -ltnpH sport = :8006 | grep -q openssl");
     }
 
     @Test
     @Tag("exhaustive")
-    void aMemberThatIsNotAskedStopsTheFirewallOfAll() {
+    void firewallFixIsRefusedWhenMemberIsNotSelected() {
         Plan plan = fix.plan("", "firewall.enabled", node(1), node(2));
-        refused(plan, NodeState.of(node(1)), node(1), "pve3", "cannot prove that access holds");
+        refused(plan, NodeState.of(node(1)), node(1), "pve3", "cannot verify access");
     }
 
-    // ------------------------------------------------------------------ a process that is ended
+    // ------------------------------------------------------------------ terminated controller
 
     @Test
-    void timerRollsBackWhenTheControllerDies() {
+    void timerRollsBackWhenControllerDies() {
         RealNode node = node(1);
         NodeState before = NodeState.withRuntime(node);
-        RealFix.Run run = fix.run().within(Duration.ofSeconds(8)).diesAt("check again");
+        RealFix.Run run = fix.run().within(Duration.ofSeconds(8)).diesAt("re-run the checks");
 
         run.untilDeath(fix.plan("", SSHD, node));
 
@@ -350,13 +358,13 @@ class FixRealTest {
 
     @Test
     @Tag("exhaustive")
-    void anInterruptPutsBackAndAKillLeavesItToTheNode() throws Exception {
+    void interruptRollsBackAndKillLeavesRollbackToNode() throws Exception {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
         for (String signal : List.of("INT", "KILL")) {
             Path output = Files.createTempFile(fix.state().getParent(), "run", ".txt");
             List<String> command = new ArrayList<>(List.of(
-                    // Whoever runs the tests in the background has them ignore an interrupt, and so whom they start.
+                    // Tests that run in the background ignore SIGINT, and their child processes inherit that.
                     "env",
                     "--default-signal=INT",
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -380,10 +388,10 @@ class FixRealTest {
             String said = Files.readString(output);
             if (signal.equals("INT")) {
                 assertThat(process.exitValue()).as(said).isEqualTo(130);
-                assertThat(said).contains("interrupted; putting back what is under way: pve1", "put back as it was");
+                assertThat(said).contains("interrupted; rolling back changes in progress: pve1", "rolled back: ");
             } else {
                 assertThat(NodeState.leftovers(node)).as(said).contains("/var/lib/holdfast/lock");
-                node.await("as before by itself", "[ ! -e /var/lib/holdfast/lock ]");
+                node.await("rolled back automatically", "[ ! -e /var/lib/holdfast/lock ]");
                 node.await("done", "! pgrep -f 'holdfast/[^ *]+/rollback'");
             }
             before.assertStillOn(node, signal + ": " + said);
@@ -410,6 +418,6 @@ class FixRealTest {
             }
             Thread.sleep(20);
         }
-        throw new AssertionError("the run did not come to: " + step);
+        throw new AssertionError("the run did not reach step: " + step);
     }
 }

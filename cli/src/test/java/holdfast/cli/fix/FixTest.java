@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/** {@code holdfast fix} over real SSH, on embedded nodes: what it promises of one node and one cluster. */
+/** The guarantees of {@code holdfast fix} for one node and one cluster, over real SSH to embedded nodes. */
 @Tag("integration")
 final class FixTest extends OwnState {
 
@@ -55,7 +55,7 @@ final class FixTest extends OwnState {
     // ------------------------------------------------------------------ from fail to pass
 
     @Test
-    void whatFailsIsFixedAndASecondRunChangesNothing() throws IOException, JournalException {
+    void failedChecksAreFixedAndSecondRunChangesNothing() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             Invocation first = fix(cluster, servers());
             assertThat(first.out()).contains("changed:     pve1, pve2, pve3", "not changed: nothing");
@@ -109,7 +109,7 @@ final class FixTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void fail2banIsSetUpOnAClusterOfTwoWithoutIgnoringQuorum() throws IOException {
+    void fail2banIsSetUpOnTwoNodeClusterWithoutIgnoringQuorum() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             cluster.nodes()
                     .forEach(node -> node.file("/etc/fail2ban/jail.conf", "")
@@ -162,14 +162,14 @@ final class FixTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void whatWasAppliedIsUndoneToTheLastByte() throws IOException, JournalException {
+    void undoRestoresEveryByte() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             Map<String, String> before = configuration(cluster.node(1));
             Invocation fixed = fix(cluster, "--checks", "sshd.*");
             assertThat(fixed.code()).isZero();
             assertThat(configuration(cluster.node(1))).isNotEqualTo(before);
             Invocation undone = run(cluster, "undo", journal(fixed).id(), "--yes");
-            assertThat(undone.out()).contains("changed:     pve1");
+            assertThat(undone.out()).contains("undone:      pve1");
             assertThat(configuration(cluster.node(1))).isEqualTo(before);
         }
     }
@@ -177,7 +177,7 @@ final class FixTest extends OwnState {
     @ParameterizedTest
     @ValueSource(strings = {"inactive", "failed"})
     @Tag("exhaustive")
-    void aStoppedServiceIsStarted(String state) throws IOException {
+    void stoppedServiceIsStarted(String state) throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1)
                     .file("/state/pveproxy", state)
@@ -192,7 +192,7 @@ final class FixTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void aChangeOfTheClusterIsMadeOnceAndProvedOnEveryMember() throws IOException, JournalException {
+    void clusterChangeIsAppliedOnceAndVerifiedOnEveryMember() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.nodes().forEach(node -> node.file("/etc/pve/firewall/cluster.fw", switchedOff()));
             Invocation fixed = fix(cluster, "--checks", "firewall.enabled");
@@ -212,7 +212,7 @@ final class FixTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void theMemberThatChangesTheClusterMayHaveBeenChangedItself() throws IOException, JournalException {
+    void memberCanApplyBothNodeAndClusterChanges() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.nodes()
                     .forEach(node -> node.file("/etc/pve/firewall/cluster.fw", switchedOff())
@@ -228,7 +228,7 @@ final class FixTest extends OwnState {
                             "/var/lib/holdfast/" + journal(fixed).id() + "-cluster");
 
             Invocation undone = run(cluster, "undo", journal(fixed).id(), "--yes");
-            assertThat(undone.out()).contains("changed:     cluster practice, ");
+            assertThat(undone.out()).contains("undone:      cluster practice, ");
             List<Map<String, String>> after = new ArrayList<>();
             cluster.nodes().forEach(node -> after.add(configuration(node)));
             assertThat(after).isEqualTo(before);
@@ -247,10 +247,10 @@ final class FixTest extends OwnState {
                 |IN ACCEPT -p tcp -dport 9999""";
     }
 
-    // ------------------------------------------------------------------ the plan is what is applied
+    // ------------------------------------------------------------------ the plan matches what is applied
 
     @Test
-    void aDryRunChangesNotOneByteOnANode() throws IOException, JournalException {
+    void dryRunChangesNothingOnNodes() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             List<SortedMap<String, String>> before =
                     cluster.nodes().stream().map(PracticeNode::snapshot).toList();
@@ -264,7 +264,7 @@ final class FixTest extends OwnState {
         }
     }
 
-    /** The lines of the diff of one file, as they were printed. */
+    /** Returns the printed diff lines of one file. */
     private static List<String> printedDiff(String out, String path) {
         List<String> lines = out.lines().toList();
         int from = lines.indexOf("    +++ " + path) - 1;
@@ -280,7 +280,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
-    void whatWasPrintedIsWhatWasApplied() throws IOException, PatchFailedException {
+    void printedDiffMatchesAppliedChange() throws IOException, PatchFailedException {
         String file = "/etc/pve/firewall/cluster.fw";
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1).file(file, switchedOff() + "\n");
@@ -299,7 +299,7 @@ final class FixTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void theReportTellsEveryChangeByItsSchema() throws IOException {
+    void reportListsEveryChangeAndMatchesSchema() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             JsonNode planned = report(dry(cluster, all(servers(), "--format", "json")));
             assertThat(states(planned)).containsOnly("planned");
@@ -340,7 +340,7 @@ final class FixTest extends OwnState {
     // ------------------------------------------------------------------ refusals
 
     @Test
-    void asRootTheDoorThatOneCameInByStaysOpen() throws IOException {
+    void rootLoginFixIsRefusedWhenLoggedInAsRoot() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             Map<String, String> before = cluster.node(1).snapshot();
             Invocation run = Program.of(cluster)
@@ -363,11 +363,11 @@ final class FixTest extends OwnState {
     }
 
     @Test
-    void withoutAQuestionAnsweredNothingIsContacted() throws IOException {
+    void noNodeIsContactedWhenConfirmationIsImpossible() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             Invocation run = run(cluster, "fix");
             assertThat(run.code()).isEqualTo(2);
-            assertThat(run.err()).contains("nobody can be asked", "--yes");
+            assertThat(run.err()).contains("cannot prompt for confirmation", "--yes");
             assertThat(cluster.node(1).commands()).isEmpty();
         }
     }
@@ -391,18 +391,18 @@ final class FixTest extends OwnState {
                 "--limit @20260101T000000Z-000000.failed",
                 "--forks 0"
             })
-    void aMistakeIsToldBeforeAnythingIsContacted(String mistake) throws IOException {
+    void usageErrorIsReportedBeforeAnyConnection(String mistake) throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             Invocation run = fix(cluster, mistake.split(" "));
             assertThat(run.code()).as(run.out() + run.err()).isEqualTo(2);
-            assertThat(run.err()).contains(mistake.split(" ")[0].replace("--ignore-quorum", "nobody can be asked"));
+            assertThat(run.err()).contains(mistake.split(" ")[0].replace("--ignore-quorum", "cannot prompt for input"));
             assertThat(cluster.node(1).commands()).isEmpty();
         }
     }
 
     @Test
     @Tag("exhaustive")
-    void aMemberThatTheClusterCannotSpareIsNotTouched() throws IOException, JournalException {
+    void memberNeededForQuorumIsNotChanged() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             PracticeNode node = cluster.node(1);
             node.file(
@@ -416,8 +416,8 @@ final class FixTest extends OwnState {
             Invocation refused = fix(cluster, only);
             assertThat(refused.out().replaceAll("\\s+", " "))
                     .contains(
-                            "losing this node would cost the cluster its quorum: 1 of 3 votes would be left",
-                            "to change it all the same: --ignore-quorum 'practice'");
+                            "the cluster would lose quorum without this node: 1 of 3 votes would remain",
+                            "to override: --ignore-quorum 'practice'");
             assertThat(refused.code()).isEqualTo(1);
             assertThat(ended(journal(refused), State.REFUSED)).containsExactly("pve1");
             assertThat(configuration(node)).isEqualTo(before);
@@ -445,10 +445,10 @@ final class FixTest extends OwnState {
         }
     }
 
-    /** Neither of two can be spared, and sshd that reads its files anew takes none away. */
+    /** A two-node cluster has no spare vote, but reloading sshd does not cost one. */
     @Test
     @Tag("exhaustive")
-    void aReloadNeedsNoVoteToSpare() throws IOException {
+    void reloadNeedsNoSpareVote() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2).withDemoFaults()) {
             Invocation run = fix(cluster, "--checks", "sshd.*");
             assertThat(run.out()).contains("changed:     pve1");
@@ -456,10 +456,12 @@ final class FixTest extends OwnState {
         }
     }
 
-    /** No fix takes a node or a daemon of Ceph down: one that asked Ceph would cost time, and be refused where a disk is away. */
+    /**
+     * No fix stops a node or a Ceph daemon. Querying Ceph would cost time and block the fix whenever a disk is down.
+     */
     @Test
     @Tag("exhaustive")
-    void cephHasNoSayInAFix() throws IOException {
+    void fixDoesNotQueryCeph() throws IOException {
         try (PracticeCluster cluster =
                 PracticeCluster.start(3).withDemoFaults().ceph().stopCeph("osd.4")) {
             cluster.nodes().forEach(node -> node.file("/etc/pve/firewall/cluster.fw", switchedOff()));
@@ -470,7 +472,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
-    void aSecondRunLearnsWhoHoldsTheLock() throws IOException {
+    void secondRunReportsLockHolder() throws IOException {
         String dead = "20260101T000000Z-0dead0";
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             cluster.node(1)
@@ -481,18 +483,18 @@ final class FixTest extends OwnState {
             Invocation run = fix(cluster, "--checks", "sshd.*");
             assertThat(run.out())
                     .contains(
-                            "run %s of eve on desk has left its lock since 2026-01-01T00:00:00Z".formatted(dead),
+                            "run %s by eve on desk has held a stale lock since 2026-01-01T00:00:00Z".formatted(dead),
                             "sh /var/lib/holdfast/%s/rollback".formatted(dead));
             assertThat(run.code()).isEqualTo(1);
         }
     }
 
-    // ------------------------------------------------------------------ what goes wrong is put back
+    // ------------------------------------------------------------------ failures are rolled back
 
-    /** Fixes sshd on a standalone node with faults, and checks that every byte is as it was. */
+    /** Fixes sshd on a standalone node with faults, and asserts that every byte is restored. */
     private static Invocation putBack(PracticeCluster cluster, int code) {
         Map<String, String> before = configuration(cluster.node(1));
-        // The shortest: some of them wait for its end.
+        // The minimum timeout, because some tests wait for it to expire.
         Invocation run = fix(cluster, "--checks", "sshd.*", "--confirm-timeout", "15");
         assertThat(configuration(cluster.node(1))).isEqualTo(before);
         assertThat(run.code()).as(run.out() + run.err()).isEqualTo(code);
@@ -501,7 +503,7 @@ final class FixTest extends OwnState {
     }
 
     @Test
-    void aValidationThatFailsIsPutBackWithItsReason() throws IOException, JournalException {
+    void failedValidationIsRolledBackWithReason() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             cluster.node(1)
                     .file(
@@ -510,7 +512,7 @@ final class FixTest extends OwnState {
             Invocation run = putBack(cluster, 4);
             assertThat(run.out())
                     .contains(
-                            "put back as it was: validate: the complete sshd configuration",
+                            "rolled back: validate: the complete sshd configuration",
                             "/etc/ssh/sshd_config.d/50-old.conf line 3: Bad configuration option: Foo");
             assertThat(ended(journal(run), State.ROLLED_BACK)).containsExactly("pve1");
         }
@@ -518,11 +520,11 @@ final class FixTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void aNewLoginThatFailsIsNotOutvotedByTheOpenSession() throws IOException, JournalException {
+    void failedNewLoginTriggersRollbackDespiteOpenSession() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             cluster.node(1).fault(new Fault.While(ROOT_LOGIN, new Fault.RefuseLogins()));
             Invocation run = putBack(cluster, 4);
-            assertThat(run.out()).contains("put back as it was: check again: a new login on pve1 failed");
+            assertThat(run.out()).contains("rolled back: re-run the checks: a new login on pve1 failed");
             assertThat(journal(run).steps("pve1"))
                     .extracting(Entry.Step::step)
                     .containsSubsequence("lock", "write", "validate", "reload", "check again", "put everything back");
@@ -531,7 +533,7 @@ final class FixTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void theFirewallThatTwoReloadsHaveEndedRunsAgain() throws IOException {
+    void firewallStoppedByDoubleReloadIsRestarted() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             PracticeNode node = cluster.node(1);
             node.file("/etc/pve/firewall/cluster.fw", switchedOff())
@@ -539,14 +541,14 @@ final class FixTest extends OwnState {
             Invocation run = fix(cluster, "--checks", "firewall.enabled");
             assertThat(run.code()).as(run.out() + run.err()).isEqualTo(4);
             assertThat(node.read("/etc/pve/firewall/cluster.fw")).isEqualTo(switchedOff());
-            assertThat(run.err()).contains("pve-firewall.service had stopped and was started again");
+            assertThat(run.err()).contains("pve-firewall.service had stopped and was restarted");
             assertThat(node.read("/state/pve-firewall")).isEqualTo("active\n");
         }
     }
 
     @Test
     @Tag("exhaustive")
-    void aMemberThatTheOthersCannotReachAnyMoreIsPutBack() throws IOException {
+    void brokenLoginBetweenMembersTriggersRollback() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.12.while", ROOT_LOGIN);
             Map<String, String> before = configuration(cluster.node(1));
@@ -560,7 +562,7 @@ final class FixTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void aServiceThatDoesNotStartIsStoppedAgain() throws IOException {
+    void serviceThatFailsToStartIsStoppedAgain() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1)
                     .file("/state/pveproxy", "inactive")
@@ -578,24 +580,23 @@ final class FixTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void aNodeThatIsCutOffPutsItselfBackAndIsReadBack() throws IOException, JournalException {
+    void disconnectedNodeRollsBackAndRollbackIsVerified() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
-            // From the reload on every connection breaks, until the node's own timer has done its work.
+            // After the reload, every connection fails until the node's timer has rolled back.
             cluster.node(1)
                     .fault(new Fault.While(
                             ROOT_LOGIN, new Fault.While("/var/lib/holdfast/*/activated", new Fault.CutOff())));
             Invocation run = putBack(cluster, 4);
             assertThat(ended(journal(run), State.ROLLED_BACK)).containsExactly("pve1");
-            assertThat(cluster.node(1).read("/state/syslog"))
-                    .contains("putting everything back (guard)", "everything is as it was before");
+            assertThat(cluster.node(1).read("/state/syslog")).contains("rolling back (guard)", "rollback complete");
         }
     }
 
     @Test
     @Tag("exhaustive")
-    void whatFailsAfterTheTimerIsNotTheReason() throws IOException {
+    void expiredTimerIsReportedInsteadOfLaterFailure() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
-            // The answer of the first check comes when all is back, and so finds the old fault.
+            // The first check responds after the rollback, so it finds the original fault.
             cluster.node(1)
                     .fault(new Fault.While(
                             ROOT_LOGIN,
@@ -604,13 +605,13 @@ final class FixTest extends OwnState {
                                     new Fault.Slow(java.time.Duration.ofSeconds(17)))));
             Invocation run = putBack(cluster, 4);
             assertThat(run.out().replaceAll("\\s+", " "))
-                    .contains("the timer on the node has put everything back meanwhile: there was no proof in time");
+                    .contains("the rollback timer expired before the change was verified");
         }
     }
 
     @Test
     @Tag("exhaustive")
-    void aNodeThatDiesPutsItselfBackAndAPersonIsCalled() throws IOException, JournalException {
+    void lostNodeRollsBackAndManualInterventionIsRequested() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.fleet(1, 1)) {
             cluster.nodes().forEach(node -> node.file("/etc/ssh/sshd_config", "PermitRootLogin yes\nUsePAM yes\n"));
             cluster.node(1).fault(new Fault.While("/var/lib/holdfast/*/activated", new Fault.CutOff()));
@@ -619,7 +620,7 @@ final class FixTest extends OwnState {
             assertThat(run.out())
                     .contains(
                             "MANUAL INTERVENTION REQUIRED: ",
-                            "'sh /var/lib/holdfast/%s/rollback' puts it back"
+                            "roll back with 'sh /var/lib/holdfast/%s/rollback'"
                                     .formatted(journal(run).id()),
                             "c1n1 (unconfirmed, manual intervention required)",
                             "c2n1 (skipped, run aborted)");
@@ -630,10 +631,10 @@ final class FixTest extends OwnState {
         }
     }
 
-    // ------------------------------------------------------------------ the journal
+    // ------------------------------------------------------------------ journal
 
     @Test
-    void theJournalTellsWhoDidWhatAndShowsIt() throws IOException, JournalException {
+    void journalRecordsOperatorAndChangesAndHistoryShowsThem() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             Invocation fixed = fix(cluster, "--checks", "sshd.root-login");
             RecordedRun run = journal(fixed);

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code holdfast fix} on fleets of embedded nodes: who is changed when, who is left alone, and how it goes on. */
+/** {@code holdfast fix} on fleets of embedded nodes: rollout order, aborting and resuming. */
 @Tag("integration")
 @Tag("exhaustive")
 final class FleetTest extends OwnState {
@@ -44,7 +44,7 @@ final class FleetTest extends OwnState {
         return node.read("/state/pveproxy").strip().equals("active");
     }
 
-    /** When a target was being changed, as the journal tells. */
+    /** The period in which a target was being changed, according to the journal. */
     private record Span(String target, Instant from, Instant to) {
         static Span of(RecordedRun run, String target) {
             return new Span(
@@ -66,7 +66,7 @@ final class FleetTest extends OwnState {
     }
 
     @Test
-    void membersAreChangedOneAfterTheOtherAndClustersSideBySide() throws IOException, JournalException {
+    void membersAreChangedSequentiallyAndClustersInParallel() throws IOException, JournalException {
         try (PracticeCluster fleet = PracticeCluster.fleet(3, 3)) {
             fleet.nodes().forEach(FleetTest::stop);
             Invocation run = fixed(fleet);
@@ -81,7 +81,7 @@ final class FleetTest extends OwnState {
                 }
             }
             assertThat(first).anyMatch(one -> second.stream().anyMatch(one::overlaps));
-            // The canary has nobody beside it.
+            // The canary runs alone.
             Span canary = first.get(0);
             assertThat(canary.target()).isEqualTo("c1n1");
             assertThat(second).noneMatch(canary::overlaps);
@@ -89,21 +89,21 @@ final class FleetTest extends OwnState {
     }
 
     @Test
-    void aCanaryThatFailsStopsAllOthers() throws IOException, JournalException {
+    void failedCanaryAbortsRun() throws IOException, JournalException {
         try (PracticeCluster fleet = PracticeCluster.fleet(3, 1, 1)) {
             fleet.nodes().forEach(FleetTest::stop);
             fleet.node(1).file("/state/pveproxy.broken", "Job for pveproxy.service failed\n");
             Invocation run = fixed(fleet);
             assertThat(run.code()).isEqualTo(4);
             assertThat(run.out())
-                    .contains("not changed: c1n1 (put back); c1n2, c1n3, c2n1, c3n1 (skipped, run aborted)");
+                    .contains("not changed: c1n1 (rolled back); c1n2, c1n3, c2n1, c3n1 (skipped, run aborted)");
             assertThat(fleet.nodes()).noneMatch(FleetTest::running);
             assertThat(fleet.node(3).has("/var/lib/holdfast")).isFalse();
         }
     }
 
     @Test
-    void fiftyNodesOfWhichFiveAreFaultyStopWhereItIsSaidAndGoOn() throws IOException, JournalException {
+    void largeRolloutStopsAtMaxFailAndCanBeResumed() throws IOException, JournalException {
         int[] sizes = new int[30];
         for (int i = 0; i < sizes.length; i++) {
             sizes[i] = i < 10 ? 3 : 1;
@@ -125,7 +125,7 @@ final class FleetTest extends OwnState {
             assertThat(fleet.nodes().subList(9, 50)).allMatch(node -> !running(node) && !node.has("/var/lib/holdfast"));
             assertThat(run.failedNodes()).hasSize(44);
 
-            // Three are repaired; two more will fail, and ten in a hundred may.
+            // Three nodes are repaired. Two more will fail, which is within the 10% limit.
             for (int i : List.of(3, 6, 9)) {
                 fleet.node(i).without("/state/pveproxy.broken");
             }
@@ -155,16 +155,16 @@ final class FleetTest extends OwnState {
 
             Invocation nothing = fix(fleet, "--resume", journal(last).id());
             assertThat(nothing.code()).isEqualTo(2);
-            assertThat(nothing.err()).contains("nothing is left");
+            assertThat(nothing.err()).contains("is already complete");
             assertThat(fixed(fleet, "--limit", "@" + journal(last).id() + ".failed")
                             .err())
-                    .contains("left nothing undone");
+                    .contains("has no failed or unfinished nodes");
             assertThat(Program.of(fleet).run("history").out()).contains(run.id(), second.id());
         }
     }
 
     @Test
-    void aFileOfThatNameOutranksARun() throws IOException, JournalException {
+    void limitFileTakesPrecedenceOverRunWithSameName() throws IOException, JournalException {
         try (PracticeCluster fleet = PracticeCluster.fleet(1, 1)) {
             fleet.nodes().forEach(FleetTest::stop);
             Path file = directory.resolve("mine.failed");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What an undo takes over from journals that hold only what was typed. */
+/** The options that undo recovers from journals that contain only the typed arguments. */
 final class FormerCommandTest {
 
     private static Entry.Started typed(String inventory, String... words) {
@@ -37,7 +37,7 @@ final class FormerCommandTest {
     }
 
     @Test
-    void aTokensVerbHasItsOptionsTwoGroupsDeeper() {
+    void optionsAreRecoveredFromNestedGroupsOfTokenSubcommand() {
         SshOptionGroup ssh = new SshOptionGroup(Environment.ofProcess());
         InventoryOptions inventory = new InventoryOptions(Environment.ofProcess());
         FormerCommand former = FormerCommand.of(typed(
@@ -78,7 +78,7 @@ final class FormerCommandTest {
     }
 
     @Test
-    void aRunThatNamesNoAnsibleConfigurationIsUndoneWithoutOne() {
+    void runWithoutAnsibleConfigIsUndoneWithoutOne() {
         InventoryOptions undo = new InventoryOptions(Environment.ofProcess());
         FormerCommand.of(typed("pve1,", "fix", "-i", "pve1,")).into(undo);
         assertThat(undo.ansible.noConfig).isTrue();
@@ -90,7 +90,7 @@ final class FormerCommandTest {
     }
 
     @Test
-    void whatIsGivenAnewCountsMore() {
+    void explicitOptionOverridesRecordedOne() {
         SshOptionGroup ssh = new SshOptionGroup(Environment.ofProcess());
         ssh.user = "root";
         FormerCommand.of(typed("pve1,", "fix", "-i", "pve1,", "-u", "ops", "-b"))
@@ -106,7 +106,7 @@ final class FormerCommandTest {
         "../fleet.yml, /srv/fleet.yml,",
         "'pve1,', 'pve1,',"
     })
-    void theInventoryTellsWhereItWasTyped(String typed, String recorded, String directory) {
+    void workingDirectoryIsDerivedFromInventoryPath(String typed, String recorded, String directory) {
         assertThat(FormerCommand.directory(List.of(typed), List.of(recorded)))
                 .isEqualTo(Optional.ofNullable(directory).map(Path::of));
     }

@@ -38,7 +38,7 @@ final class HealthCheckTest extends OwnState {
     void changeThatBreaksLoginToItselfIsRolledBack() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.11.while", ROOT_LOGIN);
-            assertRolledBack(cluster, "root login from pve1 to itself does not work any more");
+            assertRolledBack(cluster, "root login from pve1 to itself no longer works");
         }
     }
 
@@ -51,7 +51,7 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
-    void certificateThatOtherMembersHaveNotLoadedYetIsNotRolledBack() throws IOException {
+    void certificateNotYetLoadedByOtherMembersIsNotRolledBack() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             String expiring = cluster.certificate("pve1", Duration.ofDays(2));
             cluster.node(1)
@@ -62,13 +62,13 @@ final class HealthCheckTest extends OwnState {
             Invocation fixed = fix(cluster, "-l", "pve1", "--checks", "sshd.root-login,certificate.expiry");
 
             assertThat(fixed.code()).as(fixed.out()).isZero();
-            assertThat(fixed.err()).doesNotContain("not verified");
+            assertThat(fixed.err()).doesNotContain("will not be verified");
             assertThat(cluster.node(1).read("/state/served.pem")).isNotEqualTo(expiring);
         }
     }
 
     @Test
-    void timeoutBeforeTheChangeStopsTheFix() throws IOException {
+    void timeoutBeforeChangeStopsFix() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             PracticeNode node =
                     cluster.node(1).file("/state/ssh-192.0.2.12", TIMED_OUT).record();
@@ -86,7 +86,7 @@ final class HealthCheckTest extends OwnState {
     }
 
     @Test
-    void definiteFailureBeforeTheChangeIsReportedAndDoesNotStopIt() throws IOException {
+    void definiteFailureBeforeChangeIsReportedAndDoesNotStopFix() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.12", "root@192.0.2.12: Permission denied (publickey).\n");
 
@@ -94,24 +94,25 @@ final class HealthCheckTest extends OwnState {
 
             assertThat(fixed.code()).as(fixed.out()).isZero();
             assertThat((fixed.out() + fixed.err()).replaceAll("\\s+", " "))
-                    .contains("root login between pve1 and pve2 fails before the change and is not verified");
+                    .contains(
+                            "root login between pve1 and pve2 was already failing before the change and will not be verified");
         }
     }
 
     @Test
-    void connectionThatIsAlwaysClosedIsRetriedAndThenLeftOut() throws IOException {
+    void connectionThatAlwaysClosesIsRetriedAndThenSkipped() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.12", "Connection closed by 192.0.2.12 port 22\n");
 
             Invocation fixed = fixRootLogin(cluster);
 
             assertThat(fixed.code()).as(fixed.out()).isZero();
-            assertThat(fixed.err()).contains("not verified");
+            assertThat(fixed.err()).contains("will not be verified");
         }
     }
 
     @Test
-    void timeoutDoesNotStopAnUndo() throws IOException, JournalException {
+    void timeoutDoesNotStopUndo() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             String fixed = journal(fixRootLogin(cluster)).id();
             cluster.node(1).file("/state/ssh-192.0.2.12", TIMED_OUT);

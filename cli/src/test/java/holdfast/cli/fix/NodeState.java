@@ -13,10 +13,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What stands on a practice node in the places that fixes write to, byte by byte.
+ * A byte-exact snapshot of the locations that fixes write to on a container node.
  *
- * @param script the shell script that read it
- * @param files mode, owner and SHA-256 of every file, and where each link leads, by path
+ * @param script the shell script that read the snapshot
+ * @param files mode, owner and SHA-256 of every file, and the target of every link, by path
  */
 record NodeState(String script, Map<String, String> files) {
 
@@ -45,12 +45,12 @@ record NodeState(String script, Map<String, String> files) {
                 awk '$1 !~ /^(systemd-|dbus)/ { print $1, "active" }'
             """;
 
-    /** Reads it without SSH. */
+    /** Reads the state without SSH. */
     static NodeState of(RealNode node) {
         return read(node, READ);
     }
 
-    /** Also holds the active units and the users, tokens and ACL entries. */
+    /** Also includes the active units and the users, tokens and ACL entries. */
     static NodeState withRuntime(RealNode node) {
         return read(node, READ + RUNTIME);
     }
@@ -71,13 +71,13 @@ record NodeState(String script, Map<String, String> files) {
         return new NodeState(script, files);
     }
 
-    /** The node is as it was: the same bytes, modes and owners, and nothing of any run is left about. */
+    /** Asserts that the node has the same bytes, modes and owners, and that no run left anything behind. */
     void assertStillOn(RealNode node, String what) {
         assertThat(differences(read(node, script))).as("%s: different", what).isEmpty();
         assertThat(leftovers(node)).as("%s: left over", what).isEmpty();
     }
 
-    /** Each path whose file is another one, or there in only one of the two. */
+    /** Returns each path whose file differs or exists in only one of the two states. */
     List<String> differences(NodeState other) {
         TreeSet<String> paths = new TreeSet<>(files.keySet());
         paths.addAll(other.files.keySet());
@@ -87,7 +87,7 @@ record NodeState(String script, Map<String, String> files) {
                 .toList();
     }
 
-    /** What only a run in the middle of its work may have on a node. */
+    /** Returns the files and units that may exist only while a run is in progress. */
     static List<String> leftovers(RealNode node) {
         return lines(node.exec("""
                         ls -d /var/lib/holdfast/lock /var/lib/holdfast/*/guard.*.pid /var/lib/holdfast/*/reserve /etc/pve/priv/lock/* 2>/dev/null
@@ -99,7 +99,7 @@ record NodeState(String script, Map<String, String> files) {
                         true""").out());
     }
 
-    /** Inode and times too, of what does not lie on the cluster file system: a file that was not even written. */
+    /** Returns inodes and timestamps outside the cluster file system, to show that a file was not even rewritten. */
     static List<String> touched(RealNode node) {
         return lines(
                 node.sh("find /etc -xdev \\( -path /etc/pve -prune \\) -o -type f -printf '%p %i %T@ %C@\\n' | sort;"

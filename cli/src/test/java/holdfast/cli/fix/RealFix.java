@@ -54,13 +54,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Fixes real containers: by the command line, or in this process with a hand in each step. */
+/** Runs fixes on real containers, either through the command line or in this process with a hook at each step. */
 final class RealFix {
 
-    /** For a proof on a busy machine; where all goes well nobody waits for its end. */
+    /** Long enough for verification on a busy machine. Successful runs do not wait for it to expire. */
     private static final Duration WINDOW = Duration.ofSeconds(60);
 
-    /** Where the node's timer is waited for. */
+    /** For tests that wait for the node's rollback timer. */
     static final Duration SHORT = Duration.ofSeconds(20);
 
     private static final AtomicInteger RUNS = new AtomicInteger();
@@ -73,7 +73,11 @@ final class RealFix {
         this(cluster, directory, 30);
     }
 
-    /** @param timeout after how many seconds without a response a connection fails; short where a test drops packets */
+    /**
+     * Creates a runner with a custom timeout.
+     *
+     * @param timeout seconds without a response after which a connection fails; short for tests that drop packets
+     */
     RealFix(RealCluster cluster, Path directory, int timeout) {
         this.cluster = cluster;
         this.directory = directory;
@@ -87,9 +91,9 @@ final class RealFix {
         }
     }
 
-    // ------------------------------------------------------------------ as a user
+    // ------------------------------------------------------------------ command line
 
-    /** The arguments of {@code holdfast fix} as {@code user}, with a policy in YAML and more arguments. */
+    /** Returns the arguments of {@code holdfast fix} as {@code user}, with a YAML policy and further arguments. */
     List<String> arguments(String user, String policy, String... more) {
         try {
             int number = RUNS.incrementAndGet();
@@ -116,12 +120,12 @@ final class RealFix {
         return undone;
     }
 
-    /** The directory in which the journals are. */
+    /** The directory that contains the journals. */
     Path state() {
         return directory.resolve("state");
     }
 
-    // ------------------------------------------------------------------ with a hand in it
+    // ------------------------------------------------------------------ in process, with hooks
 
     SshConnector connector() {
         try {
@@ -181,7 +185,7 @@ final class RealFix {
         }
     }
 
-    /** What takes a run back, planned from what it has recorded. */
+    /** Plans the undo of a run from its journal entries. */
     Plan undo(Run run, RealNode node) {
         List<Entry> entries = new ArrayList<>();
         entries.add(new Entry.Started(
@@ -222,23 +226,24 @@ final class RealFix {
         private Duration window = WINDOW;
 
         /**
-         * Does something at the beginning of a step.
+         * Runs an action at the start of a step.
          *
-         * @param step its name; with {@code /2} behind it the second time that it comes
+         * @param step the step's display name (see {@link Entry.Step#words}), followed by {@code /2} for its second
+         *     occurrence
          */
         Run at(String step, Runnable work) {
             hands.put(step, work);
             return this;
         }
 
-        /** The controller is dead from the beginning of this step: it sends nothing more and its connections end. */
+        /** Simulates a controller crash at the start of this step: nothing more is sent, and the connections close. */
         Run diesAt(String step) {
             return at(step, () -> {
                 throw new Dead();
             });
         }
 
-        /** With so long until the node puts everything back by itself. */
+        /** Sets the duration of the rollback timer. */
         Run within(Duration time) {
             window = time;
             return this;
@@ -258,7 +263,7 @@ final class RealFix {
             }
         }
 
-        /** As {@link #apply} for a plan with one target. */
+        /** Like {@link #apply}, for a plan with one target. */
         Outcome one(Plan plan) {
             List<Outcome> outcomes = apply(plan);
             assertThat(outcomes).hasSize(1);
@@ -269,7 +274,7 @@ final class RealFix {
         void untilDeath(Plan plan) {
             try {
                 List<Outcome> outcomes = apply(plan);
-                throw new AssertionError("the controller was to die: " + outcomes + steps);
+                throw new AssertionError("expected the controller to die: " + outcomes + steps);
             } catch (IllegalStateException e) {
                 @Nullable Throwable cause = e;
                 while (cause != null && !(cause instanceof Dead)) {
@@ -313,12 +318,12 @@ final class RealFix {
         return new Run();
     }
 
-    /** Ends the controller's part of a run as nothing that it expects does. */
+    /** Aborts a run with an error that the controller does not handle. */
     static final class Dead extends Error {
         private static final long serialVersionUID = 1L;
     }
 
-    // ------------------------------------------------------------------ who gets in
+    // ------------------------------------------------------------------ logins
 
     /** Whether a new login of the user can become root. Waits for sshd, which closes its port during a reload. */
     boolean getsIn(RealNode node, String user) {
@@ -332,7 +337,7 @@ final class RealFix {
                     return false;
                 }
                 if (Instant.now().isAfter(limit)) {
-                    throw new AssertionError("sshd of %s does not answer".formatted(node.name()), e);
+                    throw new AssertionError("sshd on %s did not respond".formatted(node.name()), e);
                 }
                 node.await("listening on 22", "ss -ltnH sport = :22 | grep -q .");
             }

@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What the checks propose, done by hand in the order that {@link Change} gives, takes a real node from fail to
- * pass, changes nothing when done twice, and what takes it back does.
+ * Applies the proposed remedies manually, in the order that {@link Change} defines. On a real node they must make the
+ * check pass, be idempotent, and be reversible by their undo commands.
  */
 @Tag("containers")
 @Tag("exhaustive")
@@ -41,7 +41,7 @@ final class RemediesOnRealNodesTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void fromFailToPassAndBack(Release release) {
+    void remediesFixChecksAndCanBeUndone(Release release) {
         try (RealCluster lab = RealCluster.standalone(1, release)) {
             RealNode node = lab.node("pve1");
             Policy policy = policy("time: { servers: [" + node.timeSource() + "] }");
@@ -171,7 +171,7 @@ final class RemediesOnRealNodesTest {
         };
     }
 
-    /** A node that is asked directly, not over SSH. */
+    /** Queries a node directly instead of over SSH. */
     private record Asked(RealNode node) implements Source {
 
         @Override
@@ -182,7 +182,7 @@ final class RemediesOnRealNodesTest {
 
         @Override
         public Reading<ClockOffset> clock() {
-            return Reading.unknown("not asked");
+            return Reading.unknown("not queried");
         }
 
         @Override

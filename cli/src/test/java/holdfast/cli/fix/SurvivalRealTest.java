@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What keeps a cluster of real nodes from surviving is found, mended and taken back, one fault after the other. */
+/** Faults that threaten the availability of a real cluster are found, fixed and undone, one at a time. */
 @Tag("containers")
 @Tag("exhaustive")
 final class SurvivalRealTest {
@@ -24,7 +24,7 @@ final class SurvivalRealTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void whatWouldNotSurviveIsFoundAndMended(Release release, @TempDir Path directory) throws JournalException {
+    void availabilityFaultsAreFoundAndFixed(Release release, @TempDir Path directory) throws JournalException {
         RealCluster cluster = SharedCluster.fresh(release);
         RealFix bench = new RealFix(cluster, directory);
         assertThat(bench.fix("ops", "{}", "-b", "--check", "--checks", CHECKS).out())
@@ -36,7 +36,7 @@ final class SurvivalRealTest {
         aNameThatMeansTheNodeItselfAlone(cluster.node("pve1"), bench);
     }
 
-    /** Without the ends of its lines. */
+    /** Returns the output as a single line. */
     private static String words(Invocation run) {
         return run.out().replaceAll("\\s+", " ");
     }
@@ -46,7 +46,7 @@ final class SurvivalRealTest {
 
         Invocation fixed = bench.fix("ops", "{}", "-b", "--yes", "--checks", "host.boots");
 
-        assertThat(fixed.out()).contains("changed:     pve2").contains("ssh.service runs, but is disabled");
+        assertThat(words(fixed)).contains("changed: pve2").contains("ssh.service is running but disabled");
         assertThat(node.sh("systemctl is-enabled ssh; systemctl daemon-reload; systemctl is-active ssh"))
                 .isEqualTo("enabled\nactive\n");
         assertThat(fixed.program().run("undo", journal(fixed).id(), "--yes").code())
@@ -58,7 +58,7 @@ final class SurvivalRealTest {
     private static void aMemberThatTheOthersDoNotRecognise(RealNode node, RealFix bench) {
         String known = "/etc/pve/nodes/pve3/ssh_known_hosts";
         String published = node.readFile(known);
-        // The key of another member, as after a node was installed anew under an old name.
+        // Another member's key, as after reinstalling a node under an old name.
         node.sh("sed 's/^pve1 /pve3 /' /etc/pve/nodes/pve1/ssh_known_hosts >/tmp/k && cat /tmp/k >" + known);
 
         Invocation fixed = bench.fix("ops", "{}", "-b", "--yes", "--checks", "cluster.member-login");
@@ -75,7 +75,7 @@ final class SurvivalRealTest {
 
         Invocation run = bench.fix("ops", "{}", "-b", "--check", "--checks", "cluster.versions");
 
-        assertThat(words(run)).contains("bring pve2 up to the others' version");
+        assertThat(words(run)).contains("upgrade pve2, one at a time");
         node.sh("mv /root/status /var/lib/dpkg/status");
     }
 
@@ -84,7 +84,7 @@ final class SurvivalRealTest {
 
         Invocation run = bench.fix("ops", "{}", "-b", "--check", "--checks", "host.boots");
 
-        assertThat(words(run)).contains("have one line of /etc/hosts name it");
+        assertThat(words(run)).contains("add one line with the node's own address to /etc/hosts");
         node.sh("cat /root/hosts >/etc/hosts");
     }
 }

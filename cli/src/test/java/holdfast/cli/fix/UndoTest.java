@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whatever {@code fix} mends by itself, {@code undo} takes back, under each policy that changes what is written. */
+/** {@code undo} reverts everything that {@code fix} changes, under each policy that affects what is written. */
 @Tag("integration")
 final class UndoTest extends OwnState {
 
@@ -58,13 +58,13 @@ final class UndoTest extends OwnState {
             acl:1:/vms:ci@pve%s:PVEVMUser:
             """;
 
-    /** Lets something be wrong on a node. */
+    /** Injects a fault into a node. */
     @Immutable
     interface Fault {
         void on(PracticeCluster cluster, PracticeNode node);
     }
 
-    /** A fault, and what the policy says about it. */
+    /** A fault and the policy that applies to it. */
     enum Case {
         ROOT_LOGIN("sshd.root-login", "", Case::installer),
         ROOT_LOGIN_BY_KEY(
@@ -151,7 +151,7 @@ final class UndoTest extends OwnState {
                         .bootPartition("/dev/disk/by-uuid/1234-ABCD", false)
                         .bootPartition("/state/boot-partition", true)),
         ROOT_WHOM_THE_OTHER_MEMBERS_DO_NOT_KNOW("cluster.member-login", "", (c, node) -> {
-            // A file of its own in the place of the link would be a person's to take apart.
+            // A regular file in place of the link would have to be merged manually.
             c.nodes().forEach(member -> member.without("/root/.ssh/authorized_keys"));
             node.file("/root/.ssh/id_rsa.pub", "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAAAgQC7 root@pve1\n")
                     .file("/etc/pve/priv/authorized_keys", "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAAAgQD9 root@pve2\n");
@@ -250,15 +250,15 @@ final class UndoTest extends OwnState {
         }
     }
 
-    /** The configuration, who may do what, and which services run. */
+    /** Returns the configuration, the permissions and the running services. */
     private static SortedMap<String, String> state(PracticeNode node) {
         SortedMap<String, String> state = new TreeMap<>(FixBench.configuration(node));
         if (node.has("/boot/grub/grub.cfg")) {
             state.put("/boot/grub/grub.cfg", node.read("/boot/grub/grub.cfg"));
         }
-        // A token that is made anew has another secret; a service that is enabled once more, a link that it had before.
+        // A recreated token has a new secret, and a re-enabled service has a link that it had before.
         state.keySet().removeIf(path -> path.equals("/etc/pve/priv/token.cfg") || path.contains(".wants/"));
-        // The order of the lines means nothing, and modes are fixed there.
+        // The line order is irrelevant, and file modes are fixed in /etc/pve.
         state.computeIfPresent(
                 "/etc/pve/user.cfg",
                 (path, text) -> text.substring(10)
@@ -277,11 +277,11 @@ final class UndoTest extends OwnState {
         return state;
     }
 
-    /** What is taken from nobody: an undo says so. */
+    /** Fixes that cannot be undone. The undo must report that. */
     private static final Set<Case> FOR_GOOD =
             EnumSet.of(Case.ROLE_OF_ANOTHER_VERSION, Case.KERNEL_ON_NO_BOOT_PARTITION);
 
-    /** What is wrong with one case; empty when all is as it was before the fix. */
+    /** Returns the problems of one case, or an empty list if the undo restored everything. */
     private List<String> troubles(Case one) {
         boolean isBetweenMembers = one.check.equals("cluster.member-login");
         try (PracticeCluster cluster = PracticeCluster.start(isBetweenMembers ? 3 : 1)) {
@@ -294,23 +294,25 @@ final class UndoTest extends OwnState {
             if (fixed.code() != 0
                     || !fixed.out()
                             .contains("changed:     " + (isBetweenMembers ? "cluster practice on pve1" : "pve1"))) {
-                return List.of("%s is not mended: %s%s".formatted(one, fixed.out(), fixed.err()));
+                return List.of("%s was not fixed: %s%s".formatted(one, fixed.out(), fixed.err()));
             }
             Invocation undone = run(cluster, "undo", journal(fixed).id(), "--yes");
             if (FOR_GOOD.contains(one)) {
-                return undone.out().contains("nothing takes it back") ? List.of() : List.of(one + ": " + undone.out());
+                return undone.out().contains("this change cannot be undone")
+                        ? List.of()
+                        : List.of(one + ": " + undone.out());
             }
             if (one == Case.WITHDRAWN_BACKUP_SCRIPT) {
                 return undone.out().contains("is not restored") ? List.of() : List.of(one + ": " + undone.out());
             }
             if (isBetweenMembers) {
-                // It would shut the member out again, and no change may do that.
-                return undone.out().contains("put back as it was: health check")
+                // The undo would lock the member out again, which no change may do.
+                return undone.out().contains("rolled back: health check")
                         ? List.of()
                         : List.of(one + ": " + undone.out());
             }
             if (undone.code() != 0) {
-                return List.of("%s is not taken back: %s%s".formatted(one, undone.out(), undone.err()));
+                return List.of("%s was not undone: %s%s".formatted(one, undone.out(), undone.err()));
             }
             Map<String, String> after = state(node);
             return Stream.concat(before.keySet().stream(), after.keySet().stream())
@@ -336,7 +338,7 @@ final class UndoTest extends OwnState {
     }
 
     private void assertUndone(Case... cases) throws InterruptedException, ExecutionException {
-        // Most of the time goes by in waiting for what takes effect.
+        // Most of the time is spent waiting for changes to take effect.
         try (ExecutorService threads = Executors.newFixedThreadPool(6)) {
             List<Future<List<String>>> all = Stream.of(cases)
                     .map(one -> threads.submit(() -> troubles(one)))
@@ -351,7 +353,7 @@ final class UndoTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void whatIsUndoneAlreadyTakesNothingFromALaterRun() throws IOException, JournalException {
+    void repeatedUndoDoesNotRevertLaterRun() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             PracticeNode node = cluster.node(1);
             Case.PASSWORDS.fault.on(cluster, node);
@@ -364,7 +366,7 @@ final class UndoTest extends OwnState {
             Invocation again = run(cluster, "undo", first, "--yes");
 
             assertThat(again.out()).contains("nothing to change");
-            assertThat(again.err()).contains("what stands there now is of run " + second);
+            assertThat(again.err()).contains("the current state comes from run " + second);
             assertThat(state(node)).isEqualTo(fixed);
             assertThat(Program.of(cluster).run("history", first).out())
                     .contains("pve1, by " + undo)
@@ -372,9 +374,9 @@ final class UndoTest extends OwnState {
         }
     }
 
-    /** A check that proposes steps, by itself or by a class of its area, has a case above. */
+    /** Every check that proposes steps, directly or through a class in its package, has a case above. */
     @Test
-    void noCheckThatMendsIsLeftOut() {
+    void everyFixableCheckHasCase() {
         assertThat(Stream.of(Case.values()).flatMap(one -> Stream.of(one.check.split(","))))
                 .containsAll(checksWithAFix());
     }

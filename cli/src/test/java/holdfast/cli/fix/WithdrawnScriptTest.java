@@ -38,7 +38,7 @@ final class WithdrawnScriptTest extends OwnState {
     }
 
     @Test
-    void fixReplacesTheScriptWhileTheLogIsStillDeleted() throws IOException {
+    void fixReplacesScriptWhileLogIsStillDeleted() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             PracticeNode node = cluster.node(1).file(PATH, RELEASED).openFile(900, 5, "config.db-wal (deleted)");
 
@@ -47,14 +47,14 @@ final class WithdrawnScriptTest extends OwnState {
             assertThat(fixed.out()).contains("changed:     pve1", "systemctl restart pve-cluster");
             assertThat(fixed.code()).isEqualTo(1);
             assertReplaced(node);
-            assertThat(run(cluster, "scan", "-t", "backup").out())
-                    .contains("backup.pmxcfs-log", "no backup is current")
+            assertThat(run(cluster, "scan", "-t", "backup").out().replaceAll("\\s+", " "))
+                    .contains("backup.pmxcfs-log", "backups are out of date")
                     .doesNotContain("script damages pmxcfs");
         }
     }
 
     @Test
-    void undoRestoresOtherFilesButNotTheScript() throws IOException, JournalException {
+    void undoRestoresOtherFilesButNotScript() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             PracticeNode node = cluster.node(1).file(PATH, RELEASED).file("/etc/default/pveproxy", "CIPHERS=HIGH\n");
             Invocation fixed = fix(cluster, "--checks", "backup.script,pveproxy.tls");
@@ -70,7 +70,7 @@ final class WithdrawnScriptTest extends OwnState {
     }
 
     @Test
-    void rollbackRestoresOtherFilesButNotTheScript() throws IOException {
+    void rollbackRestoresOtherFilesButNotScript() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             PracticeNode node = cluster.node(1).file(PATH, RELEASED);
             node.file("/state/ssh-192.0.2.12.while", FixBench.ROOT_LOGIN);
@@ -85,7 +85,7 @@ final class WithdrawnScriptTest extends OwnState {
     }
 
     @Test
-    void customTemplateBasedOnTheWithdrawnScriptIsRefused() throws IOException {
+    void customTemplateBasedOnWithdrawnScriptIsRefused() throws IOException {
         Path templates = Files.createDirectories(directory.resolve("templates/backup"));
         Files.writeString(templates.resolve("copy.sh.ftl"), RELEASED + "# edited\n");
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
@@ -98,7 +98,7 @@ final class WithdrawnScriptTest extends OwnState {
                     "--templates",
                     directory.resolve("templates").toString());
 
-            assertThat(refused.out()).contains("your template is a copy of a withdrawn one");
+            assertThat(refused.out()).contains("your template is a copy of a withdrawn version");
             assertThat(node.read(PATH)).isEqualTo(RELEASED);
         }
     }

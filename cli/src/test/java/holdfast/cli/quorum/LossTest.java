@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** {@code holdfast quorum --without}, beside the votes: whether Ceph and the guests can go on, on embedded clusters. */
+/**
+ * {@code holdfast quorum --without} beyond the votes: whether Ceph and the guests tolerate the loss, on embedded
+ * clusters.
+ */
 @Tag("integration")
 @Tag("exhaustive")
 final class LossTest {
@@ -38,9 +41,9 @@ final class LossTest {
     }
 
     private static String said(PracticeCluster cluster, int code, String... more) {
-        Invocation said = quorum(cluster, more);
-        assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);
-        return said.out().replaceAll("\\s+", " ");
+        Invocation result = quorum(cluster, more);
+        assertThat(result.code()).as(result.out() + result.err()).isEqualTo(code);
+        return result.out().replaceAll("\\s+", " ");
     }
 
     private static JsonNode json(PracticeCluster cluster, String... more) throws IOException {
@@ -66,7 +69,7 @@ final class LossTest {
     // ------------------------------------------------------------------ Ceph
 
     @Test
-    void cephIsAskedOnAMemberThatStaysAboutAllDaemonsOfThoseThatGo() throws IOException {
+    void cephIsQueriedOnRemainingMemberAboutAllAffectedDaemons() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(5).ceph()) {
             assertThat(said(cluster, 0, "--without", "pve1"))
                     .contains("Ceph can tolerate losing mon.pve1, osd.0, osd.1, mds.pve1");
@@ -75,7 +78,7 @@ final class LossTest {
                     .hasSize(6)
                     .anyMatch(call -> call.startsWith("node ls"))
                     .anyMatch(call -> call.startsWith("osd ok-to-stop 0 1 "));
-            // Each of them alone could go.
+            // Losing either one alone is tolerated.
             assertThat(said(cluster, 0, "--without", "pve4"))
                     .contains("Ceph can tolerate losing mon.pve4, osd.6, osd.7");
             assertThat(said(cluster, 1, "--without", "pve4,pve5"))
@@ -90,39 +93,44 @@ final class LossTest {
     }
 
     @Test
-    void theVotesSufficeAndCephWouldLoseItsCopies() throws IOException {
+    void cephReplicaLossIsNoGoDespiteEnoughVotes() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).ceph().stopCeph("osd.4")) {
             assertThat(said(cluster, 1, "--without", "pve2"))
-                    .contains("Ceph cannot go on without osd.2, osd.3")
-                    .doesNotContain("votes would be left");
-            assertThat(said(cluster, 0, "--without", "pve3")).contains("2 of 3 votes would be left", "Ceph can go on");
-            assertThat(said(cluster, 0, "--plan")).contains("! members run Ceph, which has to be well again");
+                    .contains("Ceph cannot tolerate losing osd.2, osd.3")
+                    .doesNotContain("votes would remain");
+            assertThat(said(cluster, 0, "--without", "pve3"))
+                    .contains("2 of 3 votes would remain", "Ceph can tolerate losing");
+            assertThat(said(cluster, 0, "--plan")).contains("! members run Ceph, which must recover");
         }
     }
 
     @Test
-    void whatCephDoesNotTellIsNoGo() throws IOException {
+    void unknownCephStateMakesResultUnknown() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).ceph()) {
             cluster.share("/state/ceph.mute", "");
             assertThat(said(cluster, 3, "--without", "pve2"))
-                    .contains("CANNOT TELL", "Ceph did not tell", "RADOS timed out", "on pve1: ceph -s");
+                    .contains(
+                            "UNKNOWN",
+                            "could not determine whether Ceph can tolerate losing",
+                            "RADOS timed out",
+                            "on pve1: ceph -s");
             cluster.nodes().forEach(node -> node.without("/state/ceph.mute"));
-            // A host that Ceph has under another name: an empty list is no yes.
+            // Ceph knows the host under another name. An empty daemon list must not count as approval.
             cluster.share("/state/ceph", cluster.node(1).read("/state/ceph").replace("pve2 mon", "storage2 mon"));
             assertThat(said(cluster, 3, "--without", "pve2")).contains("Ceph does not list them there");
         }
     }
 
     @Test
-    void aMemberThatDoesNotAnswerIsLookedUpInCephsOwnList() throws IOException {
+    void unreachableMemberIsLookedUpInCephNodeList() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).ceph().stopCeph("osd.4")) {
             cluster.node(2).hangClusterFiles();
-            assertThat(said(cluster, 1, "--without", "pve2")).contains("Ceph cannot go on without osd.2, osd.3");
+            assertThat(said(cluster, 1, "--without", "pve2")).contains("Ceph cannot tolerate losing osd.2, osd.3");
         }
     }
 
     @Test
-    void whoeverRunsNoDaemonsOfCephIsNotAskedAbout() throws IOException {
+    void cephIsNotQueriedForMemberWithoutDaemons() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             assertThat(said(cluster, 0, "--without", "pve2")).doesNotContain("Ceph");
             assertThat(json(cluster, "--without", "pve2").has("ceph")).isFalse();
@@ -135,7 +143,7 @@ final class LossTest {
                     .forEach(file -> cluster.node(3).without(file).without(file.replace("/keyring", "")));
             assertThat(said(cluster, 0, "--without", "pve3")).doesNotContain("Ceph");
             assertThat(said(cluster, 0, "--all-present")).doesNotContain("Ceph");
-            // The votes forbid it: nothing is asked beside them.
+            // The votes already make it a NO-GO, so Ceph is not queried.
             assertThat(said(cluster, 1, "--without", "pve1,pve2")).doesNotContain("Ceph");
             assertThat(cluster.nodes()).flatMap(LossTest::asked).noneMatch(call -> call.contains("ok-to-stop"));
         }
@@ -147,7 +155,7 @@ final class LossTest {
             assertThat(said(cluster, 1, "--without", "pve2"))
                     .contains(
                             "also counted as down, on other members: osd.4", "not enough monitors would be available");
-            assertThat(said(cluster, 0, "--without", "pve3")).contains("Ceph can go on");
+            assertThat(said(cluster, 0, "--without", "pve3")).contains("Ceph can tolerate losing");
         }
     }
 
@@ -160,7 +168,7 @@ final class LossTest {
     }
 
     @Test
-    void poolSizesAndFlagsAreNamed() throws IOException {
+    void poolSizesAndFlagsAreReported() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).ceph().share("/state/ceph.pools", "vm 2 2\n")) {
             assertThat(said(cluster, 1, "--without", "pve2"))
                     .contains("Ceph pool vm has size 2 and min_size 2", "pveceph pool set 'vm' --size 3")
@@ -180,7 +188,7 @@ final class LossTest {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.systemState(cluster.node(3), "stopping");
             assertThat(said(cluster, 1, "--without", "pve2"))
-                    .contains("1 of 3 votes would be left", "pve3 is shutting down and counts as absent");
+                    .contains("1 of 3 votes would remain", "pve3 is shutting down and counts as absent");
             assertThat(said(cluster, 0)).contains("! pve3 is shutting down");
             said(cluster, 0, "--without", "pve3");
             cluster.systemState(cluster.node(3), "starting");
@@ -194,7 +202,7 @@ final class LossTest {
     }
 
     @Test
-    void cephDaemonsOfAMemberThatIsShuttingDownCountAsDown() throws IOException {
+    void cephDaemonsOfStoppingMemberCountAsDown() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(5).ceph()) {
             cluster.systemState(cluster.node(5), "stopping");
             assertThat(said(cluster, 1, "--without", "pve4"))
@@ -204,7 +212,7 @@ final class LossTest {
 
     // ------------------------------------------------------------------ guests
 
-    /** A guest that runs: its process, and its configuration. */
+    /** Adds a running guest: its process and its configuration. */
     private static void runs(PracticeNode node, int id, String config) {
         node.file("/run/qemu-server/%d.pid".formatted(id), id + "\n")
                 .file("/proc/%d/comm".formatted(id), "kvm\n")
@@ -226,7 +234,7 @@ final class LossTest {
     }
 
     @Test
-    void guestsWithoutAPlaceAreANoteAndCountWhereThatIsAskedFor() throws IOException {
+    void strandedGuestsAreNotedAndBlockOnlyWithGuestsOption() throws IOException {
         try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
             runs(cluster.node(2), 200, "memory: 16384\nscsi0: nas:200/disk.qcow2,size=8G\n[old]\nmemory: 1\n");
             assertThat(said(cluster, 0, "--without", "pve2", "--guests"))
@@ -239,7 +247,7 @@ final class LossTest {
                     .contains(
                             "NO-GO",
                             "no other member has the disks in local-lvm for vm:201",
-                            "next: shut these guests down");
+                            "next: shut down or migrate these guests");
             JsonNode headroom = json(cluster, "--without", "pve2").get("headroom");
             assertThat(headroom.get("decision").asString()).isEqualTo("no-go");
             assertThat(headroom.get("neededBytes").asLong()).isEqualTo(16L << 30);
@@ -248,7 +256,7 @@ final class LossTest {
     }
 
     @Test
-    void memberInHaMaintenanceKeepsItsVoteAndTakesNoGuests() throws IOException {
+    void memberInHaMaintenanceKeepsVoteAndAcceptsNoGuests() throws IOException {
         try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
             runs(cluster.node(2), 200, "scsi0: nas:200/disk.qcow2\n");
             cluster.share(
@@ -261,12 +269,12 @@ final class LossTest {
                         .contains("pve3 cannot accept guests: it is in HA maintenance mode");
             }
             assertThat(said(cluster, 0, "--without", "pve2", "--all-present"))
-                    .contains("2 of 3 votes would be left", "! pve3 is in HA maintenance mode");
+                    .contains("2 of 3 votes would remain", "! pve3 is in HA maintenance mode");
         }
     }
 
     @Test
-    void replicaCountsOnlyAfterARecentSuccessfulRun() throws IOException {
+    void replicaCountsOnlyAfterRecentSuccessfulRun() throws IOException {
         try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
             cluster.share("/etc/pve/storage.cfg", "zfspool: tank\n\tpool tank\n")
                     .share("/etc/pve/replication.cfg", "local: 200-0\n\ttarget pve1\n");
@@ -284,17 +292,17 @@ final class LossTest {
     }
 
     @Test
-    void guestsOfAMemberThatDoesNotAnswerAreNotGuessed() throws IOException {
+    void guestsOfUnreachableMemberAreUnknown() throws IOException {
         try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
             cluster.node(2).hangClusterFiles();
             assertThat(said(cluster, 0, "--without", "pve2"))
-                    .contains("! whether the guests of pve2 could run elsewhere is not known");
-            assertThat(said(cluster, 3, "--without", "pve2", "--guests")).contains("CANNOT TELL");
+                    .contains("! could not determine whether the guests on pve2 can run elsewhere");
+            assertThat(said(cluster, 3, "--without", "pve2", "--guests")).contains("UNKNOWN");
         }
     }
 
     @Test
-    void guestsOfNobodyAreAMistake() {
+    void guestsOptionRequiresWithoutOption() {
         Invocation said = Invocation.of("quorum", "-i", "192.0.2.1,", "--guests");
         assertThat(said.code()).isEqualTo(2);
         assertThat(said.err()).contains("--without");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** {@code holdfast quorum} against embedded clusters, over real SSH: what a person or a pipeline gets in each state. */
+/** The output and exit code of {@code holdfast quorum} in each cluster state, over real SSH to embedded clusters. */
 @Tag("integration")
 final class QuorumCommandTest {
 
@@ -49,7 +49,7 @@ final class QuorumCommandTest {
         GoldenTest.compare("quorum-" + name, said.code(), said.out().replaceAll("\\d+\\.\\d s\\b", "<time>"));
     }
 
-    /** The only cluster of a JSON answer. */
+    /** Returns the only cluster in the JSON output. */
     private static JsonNode json(PracticeCluster cluster, String... more) throws IOException {
         List<String> words = new ArrayList<>(List.of(more));
         words.addAll(List.of("--format", "json"));
@@ -71,10 +71,10 @@ final class QuorumCommandTest {
         return said.out().lines().map(String::strip).reduce("", (one, other) -> one + " " + other);
     }
 
-    // ------------------------------------------------------------------ what a person sees
+    // ------------------------------------------------------------------ console output
 
     @Test
-    void aHealthyClusterMayBeTouched() throws IOException {
+    void healthyClusterIsGo() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             golden("healthy", cluster);
             golden("without-one", cluster, "--without", "pve1");
@@ -84,7 +84,7 @@ final class QuorumCommandTest {
     }
 
     @Test
-    void twoMembersSpareNone() throws IOException {
+    void twoNodeClusterOutputMatchesGoldenFiles() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             golden("two", cluster, "--plan");
             cluster.quorum("two_node: 1");
@@ -100,31 +100,31 @@ final class QuorumCommandTest {
     }
 
     @Test
-    void aSplitIsToldFromBothSides() throws IOException {
+    void partitionIsReportedFromBothSides() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(5)) {
             cluster.partition(cluster.node(4), cluster.node(5));
             golden("split", cluster);
         }
     }
 
-    // ------------------------------------------------------------------ what decides
+    // ------------------------------------------------------------------ decisions
 
     @Test
-    void degradedButQuorateIsAGo() throws IOException {
+    void degradedButQuorateIsGo() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(5)) {
             cluster.stopCorosync(cluster.node(5));
             assertThat(reason(cluster, 0))
-                    .contains("GO", "4 of 5 votes present, 3 needed, 1 more may go", "pve5 is missing");
-            // Rolling work wants the first one back before the next.
+                    .contains("GO", "4 of 5 votes present, 3 needed, 1 vote to spare", "pve5 is missing");
+            // Rolling maintenance needs the previous member back before taking down the next.
             assertThat(reason(cluster, 1, "--without", "pve4", "--all-present")).contains("pve5 is missing");
             assertThat(reason(cluster, 0, "--without", "pve4")).contains("3 of 5 votes would remain, 3 are needed");
-            assertThat(reason(cluster, 0, "--without", "pve5")).contains("nothing is lost");
-            assertThat(reason(cluster, 1, "--without", "pve4,pve3")).contains("2 of 5 votes would be left");
+            assertThat(reason(cluster, 0, "--without", "pve5")).contains("no votes would be lost");
+            assertThat(reason(cluster, 1, "--without", "pve4,pve3")).contains("2 of 5 votes would remain");
         }
     }
 
     @Test
-    void withoutQuorumItIsANoGo() throws IOException {
+    void lostQuorumIsNoGo() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.stopCorosync(cluster.node(2), cluster.node(3));
             assertThat(reason(cluster, 1)).contains("not quorate: 1 of 3 votes, 2 needed");
@@ -133,49 +133,53 @@ final class QuorumCommandTest {
     }
 
     @Test
-    void aQuorumThatSomebodyForcedIsNone() throws IOException {
+    void forcedQuorumIsNoGo() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.stopCorosync(cluster.node(2), cluster.node(3));
             cluster.lowerExpected(cluster.node(1), 1);
-            assertThat(reason(cluster, 1)).contains("somebody ran 'pvecm expected'");
+            assertThat(reason(cluster, 1)).contains("the value was lowered with 'pvecm expected'");
         }
     }
 
     @Test
     @Tag("exhaustive")
-    void hungEtcPveIsReportedAndItsNodeMayBeTakenOut() throws IOException {
+    void hungEtcPveIsReportedAndItsNodeMayBeTakenDown() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             PracticeNode hung = cluster.node(3).hangClusterFiles();
             String[] ops = {"-u", "ops", "-b"};
             assertThat(reason(cluster, 1, ops))
-                    .contains("pve3: /etc/pve does not answer", "next: ", "on pve3: systemctl restart pve-cluster");
+                    .contains("pve3: /etc/pve is not responding", "next: ", "on pve3: systemctl restart pve-cluster");
             assertThat(reason(cluster, 0, "-u", "ops", "-b", "--without", "pve3"))
-                    .contains("2 of 3 votes would be left");
+                    .contains("2 of 3 votes would remain");
             assertThat(reason(cluster, 1, "-u", "ops", "-b", "--without", "pve1"))
-                    .contains("pve3: /etc/pve does not answer");
+                    .contains("pve3: /etc/pve is not responding");
             hung.resumeClusterFiles();
             assertThat(reason(cluster, 0)).contains("GO");
         }
     }
 
-    /** Root's keys lie in /etc/pve: corosync goes on counting the member, and the next loss stops every write. */
+    /**
+     * Root's keys are stored in /etc/pve. corosync still counts the member, and the next loss would block all writes.
+     */
     @Test
     @Tag("exhaustive")
-    void aMemberWhereRootsLoginHangsIsNotTakenForHealthy() throws IOException {
+    void memberWithHangingRootLoginIsNotAssumedHealthy() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.node(3).hangClusterFiles();
             assertThat(reason(cluster, 3, "--without", "pve2"))
                     .contains(
-                            "the login to pve3 hangs, as root's does where /etc/pve hangs",
-                            "corosync counts it in",
+                            "the login to pve3 hangs, which for root can mean that /etc/pve is hung",
+                            "corosync sees it as online",
                             "on the console of pve3: systemctl restart pve-cluster");
-            assertThat(reason(cluster, 0, "--without", "pve3")).contains("2 of 3 votes would be left");
+            assertThat(reason(cluster, 0, "--without", "pve3")).contains("2 of 3 votes would remain");
         }
     }
 
-    /** Enough have spoken: who does not even show a host key is not waited for until its time is up. */
+    /**
+     * Once enough members have responded, a member that has not even sent a host key is not awaited until its timeout.
+     */
     @Test
-    void nobodyWaitsForAMemberThatIsOff() throws IOException {
+    void offlineMemberIsNotAwaited() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3);
                 ServerSocket mute = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             cluster.stopCorosync(cluster.node(3));
@@ -196,53 +200,54 @@ final class QuorumCommandTest {
             assertThat(said.code()).as(said.out() + said.err()).isEqualTo(1);
             assertThat(said.out().replaceAll("\\s+", " "))
                     .contains(
-                            "1 of 3 votes would remain, 2 are needed; pve3 is away and did not answer",
-                            "when enough others had answered");
+                            "1 of 3 votes would remain, 2 are needed; pve3 is offline and did not respond",
+                            "stopped waiting because enough other members responded");
         }
     }
 
     @Test
     @Tag("exhaustive")
-    void tooFewAnswersAreNoAnswer() throws IOException {
+    void tooFewResponsesMakeResultUnknown() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.node(2).fault(new Fault.RefuseLogins());
             assertThat(reason(cluster, 3, "--without", "pve1"))
-                    .contains("pve2 does not answer, though corosync counts it in", "mend the way to pve2");
+                    .contains("pve2 did not respond, although corosync counts it as present", "restore access to pve2");
             assertThat(reason(cluster, 0, "--without", "pve2")).contains("GO");
             cluster.node(3).fault(new Fault.HangInAuthentication());
-            assertThat(reason(cluster, 3, "--without", "pve2")).contains("only pve1 answered, with 1 of 3 votes");
+            assertThat(reason(cluster, 3, "--without", "pve2")).contains("only pve1 responded, with 1 of 3 votes");
             cluster.node(1).fault(new Fault.HangInAuthentication());
-            assertThat(reason(cluster, 3)).contains("does not answer, and no cluster that did knows it");
+            assertThat(reason(cluster, 3)).contains("did not respond and is not a member of any cluster that did");
         }
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            assertThat(reason(cluster, 3, "-l", "pve1")).contains("not asked: pve2, pve3");
+            assertThat(reason(cluster, 3, "-l", "pve1")).contains("not queried: pve2, pve3");
             assertThat(reason(cluster, 3, "--without", "pve9"))
-                    .contains("no cluster that answered has a member 'pve9'");
+                    .contains("no responding cluster has a member named 'pve9'");
         }
     }
 
     @Test
-    void aRemovedMemberThatStillRunsIsNoMember() throws IOException {
+    void removedMemberThatStillRunsIsNotCounted() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(4)) {
             cluster.remove(cluster.node(4));
             golden("removed", cluster);
-            assertThat(reason(cluster, 0, "--without", "pve4")).contains("pve4 is in no cluster");
-            assertThat(reason(cluster, 1, "--without", "pve1,pve4,pve2")).contains("1 of 3 votes would be left");
+            assertThat(reason(cluster, 0, "--without", "pve4")).contains("pve4 is not in a cluster");
+            assertThat(reason(cluster, 1, "--without", "pve1,pve4,pve2")).contains("1 of 3 votes would remain");
         }
     }
 
-    /** Whoever was woken up gets the reason, in plain words, and the next command. */
+    /** The operator still gets the likely cause and the next step. */
     @Test
     @Tag("exhaustive")
-    void whereEveryLoginHangsNothingIsGuessed() throws IOException {
+    void resultIsUnknownWhenEveryLoginHangs() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.nodes().forEach(PracticeNode::hangClusterFiles);
-            assertThat(reason(cluster, 3)).contains("a hung /etc/pve does that");
+            assertThat(reason(cluster, 3))
+                    .contains("a hung /etc/pve (which contains root's authorized_keys) can cause this");
         }
     }
 
     @Test
-    void aNoGoSaysWhatEndsIt() throws IOException {
+    void noGoIncludesNextSteps() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.stopCorosync(cluster.node(3));
             golden("stopped", cluster, "--without", "pve2");
@@ -250,7 +255,7 @@ final class QuorumCommandTest {
             golden("lowered", cluster);
             cluster.heal().partition(cluster.node(3));
             assertThat(reason(cluster, 1))
-                    .contains("pve3 runs but is cut off: its guests may still be running", "corosync-cfgtool -s")
+                    .contains("pve3 is up but isolated: its guests may still be running", "corosync-cfgtool -s")
                     .containsPattern("pve3 +NOT QUORATE");
             cluster.heal().stopCorosync(cluster.node(2), cluster.node(3));
             cluster.lowerExpected(cluster.node(1), 1);
@@ -262,27 +267,27 @@ final class QuorumCommandTest {
     }
 
     @Test
-    void aMemberThatCountsLessThanTheOthersIsNamedInTheReason() throws IOException {
+    void memberCountingFewerVotesIsNamedInReason() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).device("lms")) {
             cluster.cutOffFromDevice(cluster.node(2));
             assertThat(reason(cluster, 1))
-                    .contains("5 of 5 votes present, 3 needed, but pve2 counts only 3: none may go");
+                    .contains("5 of 5 votes present, 3 needed, but pve2 counts only 3: no votes to spare");
         }
     }
 
     @Test
     @Tag("exhaustive")
-    void whereAllThatStayHaveAnsweredNobodyElseDecides() throws IOException {
+    void responsesFromAllRemainingMembersAreSufficient() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2).device("ffsplit")) {
             cluster.node(2).fault(new Fault.HangInAuthentication());
-            assertThat(reason(cluster, 3)).contains("only pve1 answered");
-            assertThat(reason(cluster, 0, "--without", "pve2")).contains("2 of 3 votes would be left");
-            assertThat(reason(cluster, 3, "--without", "pve1")).contains("CANNOT TELL");
+            assertThat(reason(cluster, 3)).contains("only pve1 responded");
+            assertThat(reason(cluster, 0, "--without", "pve2")).contains("2 of 3 votes would remain");
+            assertThat(reason(cluster, 3, "--without", "pve1")).contains("UNKNOWN");
         }
     }
 
     @Test
-    void whatHighAvailabilityDoesIsNotGuessed() throws IOException {
+    void unreadableHaStatusIsReportedAsUnknown() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.nodes().forEach(node -> node.file("/etc/pve/ha/manager_status", "{"));
             JsonNode loss = json(cluster, "--without", "pve1").get("losses").get(0);
@@ -290,30 +295,31 @@ final class QuorumCommandTest {
             assertThat(loss.get("haResources").isNull()).isTrue();
             assertThat(loss.get("guests")).hasSize(3);
             assertThat(reason(cluster, 0, "--without", "pve1"))
-                    .contains("HA resources unknown", "HA could not be read, so fencing is not told");
+                    .contains(
+                            "HA resources unknown", "the HA status could not be read, so the fencing risk is unknown");
         }
     }
 
     @Test
-    void aMemberHasManyNames() throws IOException {
+    void memberIsMatchedByNameFqdnOrAddress() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             for (String name : List.of("pve2", "PVE2", "pve2.example.com", "192.0.2.12")) {
                 assertThat(reason(cluster, 0, "--without", name)).contains("without pve2: 2 of 3 votes");
             }
             for (String name : List.of("192.0.2.99", "pve9.example.com", "2")) {
                 assertThat(reason(cluster, 3, "--without", name, "--wait", "1h"))
-                        .contains("no cluster that answered has a member '" + name + "'");
+                        .contains("no responding cluster has a member named '" + name + "'");
             }
-            // What cannot be told comes first: a GO for the rest is none.
-            assertThat(reason(cluster, 3, "--without", "pve2,pve9").strip()).startsWith("CANNOT TELL");
+            // UNKNOWN takes precedence over a GO for the other names.
+            assertThat(reason(cluster, 3, "--without", "pve2,pve9").strip()).startsWith("UNKNOWN");
         }
     }
 
     @Test
-    void aStaleConfigurationIsANoGo() throws IOException {
+    void staleConfigurationIsNoGo() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.runOldConfiguration(cluster.node(3));
-            assertThat(reason(cluster, 1)).contains("corosync runs with different versions of its configuration");
+            assertThat(reason(cluster, 1)).contains("members are running different corosync configuration versions");
             assertThat(reason(cluster, 0, "--without", "pve3")).contains("GO");
         }
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
@@ -323,27 +329,27 @@ final class QuorumCommandTest {
     }
 
     @Test
-    void votesOfTheirOwnAndPillarsCount() throws IOException {
+    void weightedVotesAndCriticalMembersAreConsidered() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.votes(cluster.node(1), 3);
-            assertThat(reason(cluster, 1)).contains("the loss of pve1 (3 votes) alone would cost quorum");
+            assertThat(reason(cluster, 1)).contains("losing pve1 (3 votes) alone would break quorum");
             assertThat(reason(cluster, 0, "--without", "pve2,pve3"))
                     .contains("3 of 5 votes would remain, 3 are needed");
-            assertThat(reason(cluster, 1, "--without", "pve1")).contains("2 of 5 votes would be left");
+            assertThat(reason(cluster, 1, "--without", "pve1")).contains("2 of 5 votes would remain");
         }
     }
 
     @Test
-    void aDeadLinkIsWorthANoteAndNoMore() throws IOException {
+    void downLinkOnlyAddsNote() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).links(2)) {
             cluster.cutLink(1, cluster.node(2));
             assertThat(reason(cluster, 0)).contains("link 1 is down between pve1 and pve2, pve2 and pve3");
         }
     }
 
-    // ------------------------------------------------------------------ waiting, and mistakes
+    // ------------------------------------------------------------------ waiting and usage errors
 
-    /** Repairs the cluster as soon as the command says that it is waiting. */
+    /** Repairs the cluster as soon as the command reports that it is waiting. */
     private static Invocation whileWaiting(PracticeCluster cluster, Runnable repair, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 "quorum",
@@ -364,13 +370,13 @@ final class QuorumCommandTest {
             Invocation said = whileWaiting(
                     cluster, () -> cluster.startCorosync(cluster.node(3)), "--without", "pve2", "--wait", "60s");
             assertThat(said.code()).as(said.out() + said.err()).isZero();
-            assertThat(said.err()).contains("note: waiting, NO-GO: practice: without pve2: 1 of 3 votes would be left");
+            assertThat(said.err()).contains("note: waiting, NO-GO: practice: without pve2: 1 of 3 votes would remain");
         }
     }
 
     @Test
     @Tag("exhaustive")
-    void aNameThatOnlyASilentClusterKnowsIsWaitedFor() throws Exception {
+    void waitingContinuesForNameInUnreachableCluster() throws Exception {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.nodes().forEach(node -> node.fault(new Fault.CutOff()));
             Invocation said = whileWaiting(
@@ -381,19 +387,19 @@ final class QuorumCommandTest {
                     "--wait",
                     "90s");
             assertThat(said.code()).as(said.out() + said.err()).isZero();
-            assertThat(said.err()).contains("note: waiting, CANNOT TELL: ");
+            assertThat(said.err()).contains("note: waiting, UNKNOWN: ");
         }
     }
 
     @Test
-    void waitingEndsWithTheLastAnswer() throws IOException {
+    void waitTimeoutReturnsLastResult() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             assertThat(quorum(cluster, "--wait", "1s").code()).isEqualTo(1);
         }
     }
 
     @Test
-    void whatIsNoTimeNameOrFormatIsToldBeforeAnythingIsContacted() {
+    void usageErrorIsReportedBeforeAnyConnection() {
         for (List<String> wrong : List.of(
                 List.of("--wait", "10x"),
                 List.of("--wait", "0"),
@@ -415,7 +421,7 @@ final class QuorumCommandTest {
     }
 
     @Test
-    void whatMembersSayIsCleanedWhereItIsShown() throws IOException {
+    void memberOutputIsSanitized() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             for (PracticeNode node : cluster.nodes()) {
                 node.file(
@@ -429,19 +435,21 @@ final class QuorumCommandTest {
     }
 
     @Test
-    void aCorosyncThatCountsIsNoStandaloneNode() throws IOException {
+    void nodeWithRunningCorosyncIsNotStandalone() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.stopCorosync(cluster.node(3));
             cluster.node(1).hangClusterFiles().without("/etc/corosync/corosync.conf");
             Invocation said = quorum(cluster, "--without", "pve1");
             assertThat(said.code()).as(said.out() + said.err()).isEqualTo(1);
-            assertThat(said.out()).contains("practice").doesNotContain("is in no cluster");
+            assertThat(said.out()).contains("practice").doesNotContain("is not in a cluster");
         }
     }
 
-    /** Both sites have a pve3 and neither answers: which of them the cluster of the first site lists is not known. */
+    /**
+     * Both sites have a pve3 and neither responds, so it is unknown which of them belongs to the first site's cluster.
+     */
     @Test
-    void twoSilentNodesAreNotTheSameMember() throws IOException {
+    void twoUnreachableNodesAreNotTreatedAsSameMember() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             Path inventory = Files.writeString(
                     cluster.directory().resolve("sites.yml"),
@@ -460,7 +468,7 @@ final class QuorumCommandTest {
                         "--without",
                         name);
                 assertThat(said.code()).as(said.out() + said.err()).isEqualTo(3);
-                assertThat(said.out()).contains("CANNOT TELL");
+                assertThat(said.out()).contains("UNKNOWN");
             }
             Invocation one = Invocation.of(
                     "quorum",

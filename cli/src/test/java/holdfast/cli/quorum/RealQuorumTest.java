@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code holdfast quorum} on genuine corosync: what it says, and whether what it foretells comes true. */
+/** {@code holdfast quorum} against real corosync: its output, and whether its predictions are correct. */
 @Tag("containers")
 class RealQuorumTest {
 
@@ -53,7 +53,7 @@ class RealQuorumTest {
         }
     }
 
-    /** The whole text as one line, where it ended as it should. */
+    /** Asserts the exit code, and returns the output as a single line. */
     private String says(int code, String... more) {
         Invocation said = quorum(more);
         assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);
@@ -77,7 +77,7 @@ class RealQuorumTest {
         }
     }
 
-    /** What was foretold for a loss comes true when the members stand still. */
+    /** Pauses the members and asserts that the prediction for their loss was correct. */
     private void comesTrue(boolean survives, String... lost) {
         assertThat(quorum("--without", String.join(",", lost)).code()).isEqualTo(survives ? 0 : 1);
         List<RealNode> gone = Arrays.stream(lost).map(cluster::node).toList();
@@ -104,70 +104,71 @@ class RealQuorumTest {
 
     @Test
     @Tag("exhaustive")
-    void fiveMembersInEveryState() {
+    void fiveMemberClusterIsAssessedInEveryState() {
         try (RealCluster five = RealCluster.start(5, Release.BOOKWORM)) {
             cluster = five;
             assertThat(says(0, "--plan"))
-                    .contains("GO lab 5 of 5 votes present, 3 needed, 2 more may go", "plan: one at a time")
-                    .doesNotContain("impossible", "!");
+                    .contains("GO lab 5 of 5 votes present, 3 needed, 2 votes to spare", "plan: one node at a time")
+                    .doesNotContain("not possible", "!");
             comesTrue(true, "pve4", "pve5");
 
-            // A true split, seen from both sides, and then one half forced.
+            // A real partition, seen from both sides. Then quorum is forced on the smaller side.
             cluster.partition(cluster.node("pve4"), cluster.node("pve5"));
             cluster.node("pve4").awaitNotQuorate();
             cluster.node("pve1").await("three left", "corosync-quorumtool -s | grep -q '^Nodes: *3$'");
             assertThat(says(1))
                     .contains(
-                            "pve4, pve5 are not quorate, others are",
-                            "the members see different clusters: pve1, pve2, pve3 see pve1, pve2, pve3",
+                            "pve4, pve5 are not quorate, but other members are",
+                            "the cluster is partitioned: pve1, pve2, pve3 see pve1, pve2, pve3",
                             "pve4, pve5 see pve4, pve5");
-            // corosync refuses fewer than are there.
+            // corosync rejects a value below the number of votes present.
             cluster.lowerExpected(cluster.node("pve4"), 2);
             cluster.node("pve4").awaitQuorate();
             assertThat(says(1))
                     .contains(
                             "expects",
-                            "where 5 are configured: somebody ran 'pvecm expected'",
-                            "see different clusters");
-            // From one side alone nobody could tell that there are two clusters, but the forced one gives itself away.
-            assertThat(says(1, "-l", "pve4,pve5")).contains("somebody ran 'pvecm expected'");
+                            "but 5 are configured: the value was lowered with 'pvecm expected'",
+                            "the cluster is partitioned");
+            // One side alone cannot see the partition, but its lowered expected votes reveal it.
+            assertThat(says(1, "-l", "pve4,pve5")).contains("the value was lowered with 'pvecm expected'");
             cluster.heal();
             settle(0, "--all-present");
 
-            // Degraded is not broken.
+            // A degraded cluster can still be a GO.
             cluster.node("pve5").stopCorosync();
             cluster.node("pve1").await("four left", "corosync-quorumtool -s | grep -q '^Nodes: *4$'");
-            assertThat(says(0)).contains("GO lab 4 of 5 votes present, 3 needed, 1 more may go", "pve5 is missing");
+            assertThat(says(0)).contains("GO lab 4 of 5 votes present, 3 needed, 1 vote to spare", "pve5 is missing");
             assertThat(says(1, "--all-present")).contains("pve5 is missing");
             assertThat(says(0, "--without", "pve4")).contains("3 of 5 votes would remain, 3 are needed");
-            assertThat(says(1, "--without", "pve4,pve3")).contains("2 of 5 votes would be left");
+            assertThat(says(1, "--without", "pve4,pve3")).contains("2 of 5 votes would remain");
             cluster.node("pve5").startCorosync();
             settle(0, "--all-present");
 
-            // A member whose sshd stands still, and one that the network hides.
+            // One member's sshd hangs, and SSH packets to another are dropped.
             cluster.node("pve5").hangSsh();
             cluster.node("pve4").dropSsh();
             assertThat(says(3))
                     .contains(
-                            "pve4 does not answer, though corosync counts it in",
-                            "pve5 does not answer, though corosync counts it in");
-            assertThat(says(0, "--without", "pve4,pve5")).contains("3 of 5 votes would be left");
+                            "pve4 did not respond, although corosync counts it as present",
+                            "pve5 did not respond, although corosync counts it as present");
+            assertThat(says(0, "--without", "pve4,pve5")).contains("3 of 5 votes would remain");
             cluster.node("pve3").dropSsh();
-            assertThat(says(3)).contains("only pve1, pve2 answered, with 2 of 5 votes: too few");
+            assertThat(says(3)).contains("only pve1, pve2 responded, with 2 of 5 votes: too few");
         }
     }
 
     @Test
     void predictionMatchesCorosyncAfterMembersStop() {
         cluster = SharedCluster.fresh(Release.TRIXIE);
-        assertThat(says(0, "--plan")).contains("GO lab 3 of 3 votes present, 2 needed, 1 more may go");
+        assertThat(says(0, "--plan")).contains("GO lab 3 of 3 votes present, 2 needed, 1 vote to spare");
         assertThat(says(0, "--without", "pve3")).contains("2 of 3 votes would remain, 2 are needed");
-        assertThat(says(1, "--without", "pve2,pve3")).contains("1 of 3 votes would be left");
+        assertThat(says(1, "--without", "pve2,pve3")).contains("1 of 3 votes would remain");
 
         cluster.node("pve3").stopCorosync();
         cluster.node("pve1")
                 .await("quorate with two", "s=$(corosync-quorumtool -s) && echo \"$s\" | grep -q '^Nodes: *2$'");
-        assertThat(says(1)).contains("2 of 3 votes present, 2 needed: none may go", "corosync is stopped on pve3");
+        assertThat(says(1))
+                .contains("2 of 3 votes present, 2 needed: no votes to spare", "corosync is stopped on pve3");
 
         cluster.node("pve2").stopCorosync();
         cluster.node("pve1").awaitNotQuorate();
@@ -176,16 +177,16 @@ class RealQuorumTest {
 
     @Test
     @Tag("exhaustive")
-    void aHungEtcPveHoldsUpNothing() {
+    void hungEtcPveDoesNotBlockAssessment() {
         try (RealCluster three = RealCluster.of(3, Release.TRIXIE).links(2).start()) {
             cluster = three;
             settle(0);
             cluster.node("pve2").hangClusterFiles();
-            assertThat(says(1)).contains("pve2: /etc/pve does not answer");
+            assertThat(says(1)).contains("pve2: /etc/pve is not responding");
             assertThat(says(0, "--without", "pve2")).contains("2 of 3 votes would remain, 2 are needed");
-            // Root's keys lie there, too, so its login hangs, and corosync goes on counting the member.
+            // Root's keys are stored there too, so its login hangs while corosync still counts the member.
             assertThat(says(3, "-e", "ansible_user=root", "--without", "pve1"))
-                    .contains("the login to pve2 hangs, as root's does where /etc/pve hangs");
+                    .contains("the login to pve2 hangs, which for root can mean that /etc/pve is hung");
             cluster.node("pve2").resumeClusterFiles();
             settle(0);
 
@@ -195,23 +196,23 @@ class RealQuorumTest {
             cluster.heal();
 
             cluster.runOldConfiguration(cluster.node("pve3"));
-            assertThat(says(1)).contains("corosync runs with different versions of its configuration");
+            assertThat(says(1)).contains("members are running different corosync configuration versions");
             assertThat(says(0, "--without", "pve3")).contains("GO");
         }
     }
 
     @Test
     @Tag("exhaustive")
-    void twoMembersWithAndWithoutHelp() {
+    void twoMembersNeedTwoNodeModeOrQDevice() {
         try (RealCluster two = RealCluster.start(2, Release.BOOKWORM)) {
             cluster = two;
-            assertThat(says(1, "--plan")).contains("2 of 2 votes present, 2 needed: none may go", "impossible");
+            assertThat(says(1, "--plan")).contains("2 of 2 votes present, 2 needed: no votes to spare", "not possible");
             assertThat(says(1, "--without", "pve2")).contains("1 of 2 votes would remain, 2 are needed");
         }
         try (RealCluster two =
                 RealCluster.of(2, Release.BOOKWORM).quorum("two_node: 1").start()) {
             cluster = two;
-            assertThat(says(0, "--plan")).contains("two_node lets one member go on");
+            assertThat(says(0, "--plan")).contains("two_node allows a single member to keep quorum");
             comesTrue(true, "pve2");
         }
         try (RealCluster two =
@@ -220,7 +221,7 @@ class RealQuorumTest {
             two.nodes().forEach(RealNode::awaitDevice);
             assertThat(says(0, "--plan"))
                     .contains(
-                            "3 of 3 votes present, 2 needed, 1 more may go",
+                            "3 of 3 votes present, 2 needed, 1 vote to spare",
                             "QDevice 1 vote, ffsplit",
                             "counted by all");
             comesTrue(true, "pve2");
@@ -228,16 +229,17 @@ class RealQuorumTest {
             cluster.cutOffFromDevice(cluster.node("pve2"));
             cluster.node("pve2").awaitDeviceGone();
             assertThat(says(1, "--without", "pve1")).contains("pve2 does not count the QDevice's vote");
-            assertThat(says(0, "--without", "pve2")).contains("2 of 3 votes would be left");
+            assertThat(says(0, "--without", "pve2")).contains("2 of 3 votes would remain");
             cluster.stopDeviceHost();
             two.nodes().forEach(RealNode::awaitDeviceGone);
-            assertThat(says(1)).contains("2 of 3 votes present, 2 needed: none may go", "not counted by any member");
+            assertThat(says(1))
+                    .contains("2 of 3 votes present, 2 needed: no votes to spare", "not counted by any member");
         }
     }
 
     @Test
     @Tag("exhaustive")
-    void theOtherRulesComeTrue() {
+    void lmsAndTieBreakerPredictionsAreCorrect() {
         try (RealCluster three =
                 RealCluster.of(3, Release.BOOKWORM).device("lms").start()) {
             cluster = three;

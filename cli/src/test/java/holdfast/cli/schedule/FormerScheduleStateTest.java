@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A schedule leaves the directory of fixes with everything that is its own, and nothing that is not. */
+/** Migration moves all of a schedule's state out of the directory for fixes, and nothing else. */
 final class FormerScheduleStateTest {
 
     private static final String RUN = "20261122T045259Z-a1b2c3";
@@ -29,26 +29,26 @@ final class FormerScheduleStateTest {
         return new FormerScheduleState(lib);
     }
 
-    /** As systemd makes it for a user that exists only while the service runs. */
+    /** Creates the layout that systemd uses for a dynamic user. */
     private void linked() throws Exception {
         Path real = Files.createDirectories(lib.resolve("private/holdfast"));
         Files.createDirectories(real.resolve("reports"));
         Files.writeString(real.resolve("reports/fleet.html"), "a page");
         Files.createDirectories(real.resolve(RUN + "/files"));
-        Files.writeString(real.resolve(RUN + "/rollback"), "the way back");
+        Files.writeString(real.resolve(RUN + "/rollback"), "rollback script");
         Files.createSymbolicLink(lib.resolve("holdfast"), Path.of("private/holdfast"));
         Store.open(StoreAddress.of(lib.resolve("holdfast/history.db").toString()), lib.resolve("holdfast"))
                 .close();
     }
 
     @Test
-    void theHistoryMovesAndTheWayBackStays() throws Exception {
+    void historyMovesAndRollbackDataStays() throws Exception {
         linked();
         assertThat(state().isThere()).isTrue();
         state().move();
 
         assertThat(lib.resolve("holdfast")).isDirectory().matches(path -> !Files.isSymbolicLink(path));
-        assertThat(lib.resolve("holdfast/" + RUN + "/rollback")).hasContent("the way back");
+        assertThat(lib.resolve("holdfast/" + RUN + "/rollback")).hasContent("rollback script");
         assertThat(lib.resolve("holdfast-schedule")).isSymbolicLink();
         assertThat(lib.resolve("holdfast-schedule/history.db")).isNotEmptyFile();
         assertThat(lib.resolve("holdfast-schedule/" + RUN)).doesNotExist();
@@ -58,7 +58,7 @@ final class FormerScheduleStateTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
-    void aMoveThatWasCutOffIsEndedByTheNextOne(int steps) throws Exception {
+    void interruptedMoveIsCompletedByNextMove(int steps) throws Exception {
         linked();
         Path real = lib.resolve("private/holdfast").toRealPath();
         Files.writeString(lib.resolve("holdfast-schedule.moving"), real + "\n");
@@ -74,30 +74,32 @@ final class FormerScheduleStateTest {
         }
         assertThat(state().isThere()).isTrue();
         state().move();
-        assertThat(lib.resolve("holdfast/" + RUN + "/rollback")).hasContent("the way back");
+        assertThat(lib.resolve("holdfast/" + RUN + "/rollback")).hasContent("rollback script");
         assertThat(lib.resolve("holdfast-schedule/history.db")).isNotEmptyFile();
         assertThat(lib.resolve("holdfast/reports/fleet.html")).hasContent("a page");
         assertThat(state().isThere()).isFalse();
     }
 
     @Test
-    void twoHistoriesAreNotMixed() throws Exception {
+    void twoHistoriesAreNotMerged() throws Exception {
         linked();
         Files.createDirectories(lib.resolve("holdfast-schedule"));
         Files.writeString(lib.resolve("holdfast-schedule/history.db"), "another");
 
-        assertThatThrownBy(() -> state().move()).isInstanceOf(UsageError.class).hasMessageContaining("another in");
+        assertThatThrownBy(() -> state().move())
+                .isInstanceOf(UsageError.class)
+                .hasMessageContaining("found schedule histories in both");
         assertThat(lib.resolve("holdfast/history.db")).exists();
     }
 
     @Test
-    void aDirectoryOfFixesAloneIsLeft() throws IOException {
+    void directoryWithOnlyFixesIsNotMigrated() throws IOException {
         Files.createDirectories(lib.resolve("holdfast/" + RUN));
         assertThat(state().isThere()).isFalse();
     }
 
     @Test
-    void aServiceIsLedToItsNewState() throws IOException {
+    void serviceIsPointedToNewStateDirectory() throws IOException {
         String former = """
                 # Written by holdfast: holdfast schedule remove takes it away, holdfast schedule print shows it.
                 ExecStart=/opt/holdfast scan -i /etc/holdfast/fleet.yml --report html=/var/lib/holdfast/reports/fleet.html

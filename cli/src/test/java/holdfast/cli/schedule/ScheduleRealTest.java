@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Timers of a real systemd that start the real program, hardened and as a user that exists only while it runs. */
+/** Real systemd timers that start the real program, hardened and as a dynamic user. */
 @Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("exhaustive")
@@ -40,7 +40,7 @@ final class ScheduleRealTest {
                 .readable(java, java)
                 .start();
         node = lab.nodes().getFirst();
-        // Outside of a container systemd does this when it starts; it hands credentials over by a mount.
+        // Outside a container, systemd does this at startup. It passes credentials through a mount.
         node.sh("mount --make-rshared /");
         node.writeFile("/root/key", Files.readString(lab.keys().privateKey()));
         node.writeFile("/etc/holdfast/known_hosts", Files.readString(lab.knownHosts()));
@@ -59,7 +59,9 @@ final class ScheduleRealTest {
         }
     }
 
-    /** What the tests run on, as one directory with a launcher; the container has no network to build it. */
+    /**
+     * Packages the test class path as one directory with a launcher, because the container has no network for a build.
+     */
     private static Path program(Path java, Path directory) throws IOException {
         Path program = Files.createDirectory(
                 directory.resolve("program"),
@@ -117,22 +119,22 @@ final class ScheduleRealTest {
     }
 
     @Test
-    void aTimerIsInstalledItsScanRunsByItselfAndItGoesWithoutATrace() {
-        // What a timer left that had its state where fixes of this machine have theirs.
+    void timerIsInstalledRunsScanAndIsRemovedCompletely() {
+        // Left by an older timer that stored its state in the directory reserved for fixes.
         node.sh("mkdir -p /var/lib/private/holdfast/reports && ln -s private/holdfast /var/lib/holdfast"
                 + " && chown -R 61234:61234 /var/lib/private/holdfast");
-        // Relative paths, as somebody in /etc/holdfast would write them.
+        // Relative paths, as typed in /etc/holdfast.
         Ran installed = holdfast("schedule install --name nightly --on-calendar 04:30 --credential ssh-key=/root/key"
                 + " -- -i fleet.yml -F ssh_config --private-key %d/ssh-key -t sshd"
                 + " --report html=/var/lib/holdfast/reports/fleet.html");
         assertThat(installed.exit()).as(installed.out() + installed.err()).isZero();
-        assertThat(installed.out()).contains("holdfast-nightly.timer waits; next run: ");
+        assertThat(installed.out()).contains("holdfast-nightly.timer is active; next run: ");
         node.sh("[ -d /var/lib/holdfast ] && [ ! -L /var/lib/holdfast ] && [ -O /var/lib/holdfast ]");
         assertThat(property("holdfast-nightly.timer", "ActiveState")).isEqualTo("active");
         assertThat(property("holdfast-nightly.timer", "UnitFileState")).isEqualTo("enabled");
         assertThat(property("holdfast-nightly.service", "DynamicUser")).isEqualTo("yes");
 
-        // Findings are no failure of the unit; history and report are where only the service's state is.
+        // Findings do not fail the unit. The history and report are in the service's private state directory.
         Ran started = node.exec("systemctl start holdfast-nightly.service");
         assertThat(started.exit())
                 .as(node.exec("journalctl -o cat --no-pager -u holdfast-nightly")
@@ -147,27 +149,27 @@ final class ScheduleRealTest {
 
         Ran status = holdfast("schedule status nightly");
         assertThat(status.out()).contains("active, enabled", "completed with findings (exit code 1)");
-        assertThat(status.out()).doesNotContain("changed", "foreign");
+        assertThat(status.out()).doesNotContain("modified", "unmanaged");
         assertThat(status.exit()).isZero();
 
         long before = starts("holdfast-nightly.service");
         node.sh("systemctl start --no-block holdfast-nightly.service; systemctl start holdfast-nightly.service");
         assertThat(starts("holdfast-nightly.service")).isEqualTo(before + 1);
 
-        // What the scan could not do is a failure of the unit.
+        // An incomplete scan fails the unit.
         node.sh("sed -i 's/ansible_host: [0-9.]*/ansible_host: 127.0.0.1, ansible_port: 9/' /etc/holdfast/fleet.yml");
         assertThat(node.exec("systemctl start holdfast-nightly.service").exit()).isNotZero();
         assertThat(property("holdfast-nightly.service", "ExecMainStatus")).isEqualTo("3");
         Ran failed = holdfast("schedule status");
-        assertThat(failed.out()).contains("unknown, stored or delivered (exit code 3)");
+        assertThat(failed.out()).contains("failed: unknown results, or storing or notifying failed (exit code 3)");
         assertThat(failed.exit()).isEqualTo(1);
         node.sh("sed -i 's/ansible_host: [0-9.]*, ansible_port: 9/ansible_host: " + node.address()
                 + "/' /etc/holdfast/fleet.yml");
 
-        // A hand-made change is not lost.
+        // A manual edit is not lost.
         node.sh("sed -i 's/^Nice=5$/Nice=10/' /etc/systemd/system/holdfast-nightly.service");
         assertThat(holdfast("schedule status nightly").out())
-                .contains("changed     /etc/systemd/system/holdfast-nightly.service");
+                .contains("modified    /etc/systemd/system/holdfast-nightly.service");
         Ran again = holdfast("schedule install --name nightly --credential ssh-key=/root/key" + SCAN);
         assertThat(again.exit()).isEqualTo(2);
         assertThat(again.err()).contains("was edited manually", "drop-in");
@@ -178,7 +180,7 @@ final class ScheduleRealTest {
 
         Ran removed = holdfast("schedule remove nightly --force");
         assertThat(removed.exit()).as(removed.out() + removed.err()).isZero();
-        assertThat(removed.out()).contains("what stays: the history and the reports in /var/lib/holdfast-schedule");
+        assertThat(removed.out()).contains("retained: the history and reports in /var/lib/holdfast-schedule");
         assertThat(
                         node.sh(
                                 "ls /etc/systemd/system /etc/systemd/system/timers.target.wants /var/lib/systemd/timers;"
@@ -188,7 +190,7 @@ final class ScheduleRealTest {
     }
 
     @Test
-    void aFailedInstallationLeavesNothingHalfDone() {
+    void failedInstallationLeavesNoUnits() {
         node.writeFile(
                 "/etc/systemd/system/holdfast-broken.timer.d/odd.conf", "[Timer]\nOnCalendar=\nOnCalendar=nonsense\n");
         Ran installed = holdfast("schedule install --name broken --credential ssh-key=/root/key" + SCAN);
@@ -201,7 +203,7 @@ final class ScheduleRealTest {
     }
 
     @Test
-    void whatTheServicesUserCannotReadIsToldBeforeAnythingIsWritten() {
+    void filesUnreadableByServiceUserAreReportedBeforeInstalling() {
         node.sh("mkdir -p /root/closed && chmod 700 /root/closed && cp /etc/holdfast/fleet.yml /root/closed/");
         Ran installed = holdfast("schedule install --name closed -- -i /root/closed/fleet.yml --private-key /root/key");
         assertThat(installed.exit()).isEqualTo(2);
@@ -213,7 +215,7 @@ final class ScheduleRealTest {
     }
 
     @Test
-    void aNamedUserComparesWithTheApprovedRunOfAHistoryOfItsOwn() {
+    void namedUserComparesWithApprovedRunInOwnHistory() {
         node.sh("useradd --system --home-dir /var/lib/watcher --create-home watcher;"
                 + " install -d -o watcher -m 700 /var/lib/watcher/state;"
                 + " install -o watcher -m 600 /root/key /var/lib/watcher/key");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is scheduled is what scan would understand, with files that can be found, and without a secret. */
+/** A scheduled scan has valid scan arguments, refers to existing files, and contains no secrets. */
 final class ScheduleTest {
 
     @TempDir
@@ -53,16 +53,16 @@ final class ScheduleTest {
     }
 
     @Test
-    void theLineThatInitPrintsWorks() {
+    void commandSuggestedByInitWorks() {
         Invocation printed = print("", "-i", inventory.toString(), "--since", "approved");
         assertThat(start(printed)).isEqualTo("ExecStart=/bin/true scan -i %s --since approved".formatted(inventory));
         assertThat(printed.out())
                 .contains("# /etc/systemd/system/holdfast-scan.service", "# /etc/systemd/system/holdfast-scan.timer");
-        assertThat(printed.err()).contains("compares with what is approved there");
+        assertThat(printed.err()).contains("compares with the approved run in its own history");
     }
 
     @Test
-    void relativePathsBecomeAbsoluteWhereverTheyStand() throws IOException {
+    void relativePathsBecomeAbsoluteInEveryOption() throws IOException {
         Path here = Path.of("").toAbsolutePath();
         String relative = here.relativize(inventory).toString();
         Files.writeString(directory.resolve("policy.yml"), "profile: baseline\n");
@@ -100,24 +100,24 @@ final class ScheduleTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "-i FLEET --colour | unknown option '--colour'",
-                "-i FLEET -k | -k asks for a password",
+                "-i FLEET --colour | Unknown option: '--colour'",
+                "-i FLEET -k | cannot prompt for a password (-k)",
                 "-i FLEET -K | holdfast.sudo-password=FILE",
                 "-i DIR/none.yml | none.yml",
-                "-i FLEET --private-key %d/ssh-key | there is no credential of that name: add --credential ssh-key=FILE",
-                "-i FLEET --private-key DIR/none | there is no file",
+                "-i FLEET --private-key %d/ssh-key | no such credential; add --credential ssh-key=FILE",
+                "-i FLEET --private-key DIR/none | none does not exist",
                 "-i FLEET --notify webhook=https://hooks.example.com/T0/SECRET | --notify webhook=@FILE",
-                "-i FLEET --notify command=./tell | write its absolute path",
-                "-i FLEET -e ansible_become_password=hunter2 | name that with -e @FILE",
+                "-i FLEET --notify command=./tell | use an absolute path",
+                "-i FLEET -e ansible_become_password=hunter2 | and use -e @FILE",
                 "-i FLEET --store jdbc:postgresql://db/x?password=hunter2 | password",
                 "-i FLEET --store none --since last | --store none",
-                "-i FLEET --report pdf=x | --report knows",
-                "-i FLEET --checks no.such | there is no check",
-                "-i FLEET --fail-on-drift | since when?",
-                "--help | no scan",
+                "-i FLEET --report pdf=x | --report supports",
+                "-i FLEET --checks no.such | unknown check 'no.such'",
+                "-i FLEET --fail-on-drift | --fail-on-drift requires --since",
+                "--help | cannot be scheduled",
                 "-t sshd | no inventory"
             })
-    void whatScanWouldRefuseOrAskIsRefused(String arguments, String why) {
+    void invalidOrInteractiveScanArgumentsAreRejected(String arguments, String why) {
         Invocation printed =
                 print("", arguments.replace("FLEET", inventory.toString()).split(" "));
         assertThat(printed.code()).isEqualTo(2);
@@ -129,24 +129,24 @@ final class ScheduleTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--on-calendar 25:00 | is not from 0 to 23",
-                "--name Nightly | lower-case",
-                "--randomized-delay soon | takes a time such as",
-                "--credential ssh-key | takes NAME=FILE",
+                "--on-calendar 25:00 | is out of range (0 to 23)",
+                "--name Nightly | lowercase",
+                "--randomized-delay soon | expects a duration such as",
+                "--credential ssh-key | expects NAME=FILE",
                 "--credential a=/x --encrypted-credential a=/y | the same name",
-                "--user a;b | not the name of a Linux user",
-                "--user-unit --user ops | leave out --user",
+                "--user a;b | not a valid Linux user name",
+                "--user-unit --user ops | --user cannot be combined with --user-unit",
                 "--format yaml | systemd, cron or kubernetes",
-                "--format kubernetes | there is no published image"
+                "--format kubernetes | has no published image"
             })
-    void whatCannotBeScheduledIsToldInOneLine(String options, String why) {
+    void invalidScheduleOptionsAreRejected(String options, String why) {
         Invocation printed = print(options, "-i", inventory.toString());
         assertThat(printed.code()).isEqualTo(2);
         assertThat(printed.err()).contains(why);
     }
 
     @Test
-    void aCredentialStandsInForAKeyAndAPassword() throws IOException {
+    void credentialsReplaceKeyAndPassword() throws IOException {
         Path key = Files.writeString(directory.resolve("key"), "no key, but a file\n");
         Path hook = Files.writeString(directory.resolve("hook"), "https://hooks.example.com/T0/SECRET\n");
         Invocation printed = print(
@@ -167,40 +167,40 @@ final class ScheduleTest {
                         "\nLoadCredentialEncrypted=holdfast.sudo-password:/etc/holdfast/sudo.cred\n",
                         "\nEnvironment=PGPASSFILE=%d/pgpass\n")
                 .doesNotContain("SECRET");
-        assertThat(printed.err()).contains("file not found: /etc/holdfast/sudo.cred");
+        assertThat(printed.err()).contains("/etc/holdfast/sudo.cred does not exist");
     }
 
     @Test
-    void whatTheServicesUserCannotReadIsNoted() throws IOException {
+    void fileUnreadableByServiceUserIsNoted() throws IOException {
         Files.setPosixFilePermissions(inventory, PosixFilePermissions.fromString("rw-------"));
         assertThat(print("", "-i", inventory.toString()).err()).contains(inventory + "", "the service's dynamic user");
     }
 
     @Test
-    void aKeyThatTheInventoryNamesAndTheServicesUserCannotReadIsNoted() throws IOException {
+    void inventoryKeyUnreadableByServiceUserIsNoted() throws IOException {
         Path key = Files.writeString(directory.resolve("key"), "no key, but a file\n");
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
         Files.writeString(
                 inventory, "all: { hosts: { pve1: { ansible_ssh_private_key_file: \"%s\" } } }\n".formatted(key));
         assertThat(print("", "-i", inventory.toString()).err())
-                .contains(key + "", "the inventory or ansible.cfg names this file");
+                .contains(key + "", "the file is referenced by the inventory or ansible.cfg");
     }
 
     @Test
-    void reportsInTheStateDirectoryNeedNothingElseToBeWritable() {
+    void reportsInStateDirectoryNeedNoOtherWritablePath() {
         Invocation printed =
                 print("", "-i", inventory.toString(), "--report", "html=/var/lib/holdfast/reports/fleet.html");
         assertThat(printed.code()).isZero();
         assertThat(printed.out())
                 .contains(
                         "\nStateDirectory=holdfast-schedule holdfast-schedule/reports\n",
-                        // The name of before: that directory belongs to fixes of this machine.
+                        // The old path is rewritten, because that directory is reserved for fixes.
                         "html=/var/lib/holdfast-schedule/reports/fleet.html")
                 .doesNotContain("ReadWritePaths");
     }
 
     @Test
-    void aUsersOwnUnitIsNotGivenWhatOnlyRootsManagerHas() {
+    void userUnitOmitsSystemOnlySettings() {
         Invocation printed = print("--user-unit", "-i", inventory.toString());
         assertThat(printed.out())
                 .contains("/systemd/user/holdfast-scan.timer")
@@ -208,7 +208,7 @@ final class ScheduleTest {
     }
 
     @Test
-    void cronGetsOneLine() {
+    void cronFormatPrintsOneLine() {
         Invocation printed =
                 print("--format cron --on-calendar hourly --randomized-delay 0", "-i", inventory.toString());
         assertThat(printed.code()).as(printed.err()).isZero();

@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** {@code holdfast token} on systems of their own: what is said of a token is what its API says. */
+/** {@code holdfast token} on container nodes: what it reports about a token matches the API's behavior. */
 @Tag("containers")
 final class RealTokenTest extends OwnState {
 
-    /** A user for each test; all but {@code ci@pve} and {@code bare@pve} have a right that a token can share. */
+    /** One user per test. All except {@code ci@pve} and {@code bare@pve} have a permission that a token can share. */
     private static final String USER_CFG = """
             user:root@pam:1:0::::::
             user:bare@pve:1:0::::::
@@ -55,11 +55,11 @@ final class RealTokenTest extends OwnState {
         cluster = SharedCluster.fresh(Release.BOOKWORM);
         cluster.shortenDelays();
         cluster.access(USER_CFG);
-        // The log of a lab node does not exist before the first request.
+        // A lab node's log does not exist before the first request.
         cluster.onEveryNode(node -> node.sh("runuser -u www-data touch /var/log/pveproxy/access.log"));
     }
 
-    // ------------------------------------------------------------------ how it is asked
+    // ------------------------------------------------------------------ helpers
 
     private Invocation run(RealCluster asked, String... more) {
         try {
@@ -76,7 +76,7 @@ final class RealTokenTest extends OwnState {
         }
     }
 
-    /** All that was said, as one line, where it ended as it should. */
+    /** Asserts the exit code, and returns all output as a single line. */
     private String says(int code, String... more) {
         Invocation said = run(cluster, more);
         assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);
@@ -137,9 +137,9 @@ final class RealTokenTest extends OwnState {
         return Files.writeString(directory.resolve(name), secret + "\n");
     }
 
-    // ------------------------------------------------------------------ making
+    // ------------------------------------------------------------------ create
 
-    /** Writes down every argument and environment of every process of a node, as fast as it can. */
+    /** Records the arguments and environment of every process on a node, as fast as possible. */
     private static void watchProcesses(RealNode node) {
         node.writeFile("/root/watch", """
                 exec >/root/seen 2>/dev/null
@@ -158,13 +158,14 @@ final class RealTokenTest extends OwnState {
     }
 
     @Test
-    void aTokenIsMadeProvedAndHandedOver() throws IOException {
+    void tokenIsCreatedVerifiedAndDelivered() throws IOException {
         String before = users();
         Path file = directory.resolve("deploy.secret");
         assertThat(says(4, create("ci@pve!deploy", "--secret-file", file.toString())))
                 .contains(
                         "nothing was changed",
-                        "ci@pve lacks on /pool/web: ",
+                        "ci@pve lacks ",
+                        " on /pool/web; grant the role to the user first",
                         "VM.PowerMgmt",
                         "pveum acl modify '/pool/web' --users 'ci@pve' --roles 'PVEVMUser'");
         assertThat(users()).isEqualTo(before);
@@ -174,16 +175,16 @@ final class RealTokenTest extends OwnState {
         cluster.nodes().forEach(RealTokenTest::watchProcesses);
         assertThat(says(0, create("ci@pve!deploy", "--secret-file", file.toString())))
                 .contains(
-                        "made ci@pve!deploy",
+                        "created ci@pve!deploy",
                         "status 200 for /version on pve1, pve2, pve3",
-                        "403 for /cluster/status, for which it lacks Sys.Audit on /");
+                        "status 403 for /cluster/status (the token lacks Sys.Audit on /)");
         String secret = Files.readString(file).strip();
         assertThat(UUID.fromString(secret)).hasToString(secret);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         for (RealNode node : cluster.nodes()) {
             String seen = watched(node);
-            // It looked where the secret was used, so it would have seen it.
+            // The watcher saw the process that used the secret, so it would have seen a leak.
             assertThat(seen).contains("\ns_client\n");
             assertThat(seen).doesNotContain(secret);
             assertThat(version(node, "ci@pve!deploy", secret)).isEqualTo(200);
@@ -191,21 +192,21 @@ final class RealTokenTest extends OwnState {
         assertThat(users()).contains("token:ci@pve!deploy:", "owner=ops");
 
         assertThat(says(0, "list"))
-                .contains("ci@pve!deploy owner ops; for a test; expires on", "PVEVMUser on /pool/web");
+                .contains("ci@pve!deploy owner: ops; purpose: a test; expires on", "PVEVMUser on /pool/web");
         assertThat(says(0, "verify", "ci@pve!deploy", "--secret-from", file.toString()))
-                .contains("200 for the version", "pve1, pve2, pve3", "403 for /cluster/status");
+                .contains("status 200 for /version", "pve1, pve2, pve3", "403 for /cluster/status");
         assertThat(says(
                         1,
                         "verify",
                         "ci@pve!deploy",
                         "--secret-from",
                         kept("wrong", UUID.randomUUID().toString()).toString()))
-                .contains("pve1 answered 401", "pve2 answered 401", "pve3 answered 401");
+                .contains("pve1 returned 401", "pve2 returned 401", "pve3 returned 401");
     }
 
     @Test
     @Tag("exhaustive")
-    void aSecretThatDoesNotArriveLeavesNoToken() throws IOException, InterruptedException {
+    void failedSecretDeliveryRemovesToken() throws IOException, InterruptedException {
         Path vault = directory.resolve("vault");
         assertThat(says(
                         0,
@@ -221,12 +222,14 @@ final class RealTokenTest extends OwnState {
         String usersBefore = users();
         String secretsBefore = secrets();
         assertThat(says(4, create("rev@pve!lost", "--secret-command", "cat >/dev/null; exit 1")))
-                .contains("--secret-command exited with status 1", "the token rev@pve!lost is not there");
+                .contains(
+                        "--secret-command exited with status 1",
+                        "token rev@pve!lost was not created or has been removed again");
         assertThat(users()).isEqualTo(usersBefore);
         assertThat(secrets()).isEqualTo(secretsBefore);
 
         Path away = Files.createDirectory(directory.resolve("away"));
-        // The verification of the token waits for the API, so the directory is gone before the secret is written.
+        // Token verification waits for the API, so the directory is deleted before the secret is written.
         first().sh("systemctl kill -s STOP pveproxy");
         Thread thief = Thread.ofPlatform().start(() -> {
             first().await("made", "grep -q 'rev@pve!lost' /etc/pve/user.cfg");
@@ -243,7 +246,8 @@ final class RealTokenTest extends OwnState {
                                 "rev@pve!lost",
                                 "--secret-file",
                                 away.resolve("lost.secret").toString())))
-                .contains("the secret could not be handed over", "the token rev@pve!lost is not there");
+                .contains(
+                        "failed to deliver the secret", "token rev@pve!lost was not created or has been removed again");
         thief.join();
         assertThat(users()).isEqualTo(usersBefore);
         assertThat(secrets()).isEqualTo(secretsBefore);
@@ -251,7 +255,7 @@ final class RealTokenTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void aMemberWhoseApiIsDownIsNamedAndHoldsUpNothing() {
+    void memberWithStoppedApiIsReportedAndDoesNotBlockCreation() {
         RealNode down = cluster.node("pve2");
         down.stopProxy();
         assertThat(says(
@@ -260,16 +264,16 @@ final class RealTokenTest extends OwnState {
                                 "diag@pve!two",
                                 "--secret-file",
                                 directory.resolve("two.secret").toString())))
-                .contains("status 200 for /version on pve1, pve3; not told by pve2: ");
+                .contains("status 200 for /version on pve1, pve3; no response from pve2: ");
     }
 
     @Test
     @Tag("exhaustive")
-    void withoutQuorumNothingIsChanged() {
+    void nothingIsChangedWithoutQuorum() {
         made("rev@pve", "stays", in(30));
         cluster.node("pve3").stopCorosync();
         first().await("two left", "corosync-quorumtool -s | grep -q '^Nodes: *2$'");
-        // The last two members that make a quorum: a write costs none of them.
+        // The last two members are just enough for quorum, and a write does not cost a vote.
         made("rev@pve", "urgent", in(30));
         assertThat(says(0, "revoke", "rev@pve!urgent", "--yes", "--watch", "0")).contains("revoked rev@pve!urgent in");
         String before = users();
@@ -284,30 +288,34 @@ final class RealTokenTest extends OwnState {
         assertThat(Path.of(file)).doesNotExist();
     }
 
-    // ------------------------------------------------------------------ rotating
+    // ------------------------------------------------------------------ rotate
 
     @Test
     @Tag("exhaustive")
-    void aRotationEndsWhenTheNewTokenIsUsedByItsUsers() throws IOException {
+    void rotationFinishesWhenClientsUseNewToken() throws IOException {
         String old = made("rot@pve", "ci", in(30));
         assertThat(version(first(), "rot@pve!ci", old)).isEqualTo(200);
         Path file = directory.resolve("r2.secret");
         assertThat(says(0, "rotate", "rot@pve!ci", "--secret-file", file.toString()))
-                .contains("made rot@pve!ci-r2", "PVEVMUser on /pool/web", "rot@pve!ci works as before");
+                .contains("created rot@pve!ci-r2", "PVEVMUser on /pool/web", "rot@pve!ci still works");
         assertThat(users()).contains("rotated=", "replaces=ci");
         String next = Files.readString(file).strip();
 
-        assertThat(says(1, "rotate", "rot@pve!ci")).contains("rot@pve!ci-r2 was not used yet", "not yet");
-        // What holdfast asks of a node itself is nobody's use.
+        assertThat(says(1, "rotate", "rot@pve!ci"))
+                .contains("the access log shows no use of rot@pve!ci-r2 yet", "repeat this command later");
+        // holdfast's own verification requests do not count as use.
         says(0, "verify", "rot@pve!ci-r2", "--secret-from", file.toString());
-        assertThat(says(1, "rotate", "rot@pve!ci")).contains("rot@pve!ci-r2 was not used yet");
+        assertThat(says(1, "rotate", "rot@pve!ci")).contains("the access log shows no use of rot@pve!ci-r2 yet");
         assertThat(version(first(), "rot@pve!ci", old)).isEqualTo(200);
 
         assertThat(version(cluster.node("pve3"), "rot@pve!ci-r2", next)).isEqualTo(200);
-        assertThat(says(1, "rotate", "rot@pve!ci")).contains("but so is rot@pve!ci still", "can go from");
+        assertThat(says(1, "rotate", "rot@pve!ci")).contains("but rot@pve!ci is still used", "can be revoked after");
         first().sh("sed -i '/ rot@pve!ci \\[/s,\\[[0-9/]*:,[01/12/2026:,' /var/log/pveproxy/access.log");
         assertThat(says(0, "rotate", "rot@pve!ci"))
-                .contains("rot@pve!ci-r2 is used (last", "revoked rot@pve!ci in", "gone on pve1, pve2, pve3");
+                .contains(
+                        "rot@pve!ci-r2 is in use (last",
+                        "revoked rot@pve!ci in",
+                        "removal verified on pve1, pve2, pve3");
         for (RealNode node : cluster.nodes()) {
             assertThat(version(node, "rot@pve!ci", old)).isEqualTo(401);
             assertThat(version(node, "rot@pve!ci-r2", next)).isEqualTo(200);
@@ -321,26 +329,27 @@ final class RealTokenTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void aTokenThatIsStillUsedGoesOnlyWithFinish() throws IOException {
+    void tokenStillInUseIsRevokedOnlyWithFinish() throws IOException {
         String old = made("rot@pve", "busy", in(30));
         Path file = directory.resolve("busy.secret");
-        assertThat(says(2, "rotate", "rot@pve!busy", "--finish")).contains("was not begun");
+        assertThat(says(2, "rotate", "rot@pve!busy", "--finish"))
+                .contains("no rotation of rot@pve!busy is in progress");
         says(0, "rotate", "rot@pve!busy", "--secret-file", file.toString());
         String next = Files.readString(file).strip();
         assertThat(version(first(), "rot@pve!busy-r2", next)).isEqualTo(200);
         assertThat(version(first(), "rot@pve!busy", old)).isEqualTo(200);
         assertThat(says(1, "rotate", "rot@pve!busy"))
-                .contains("but so is rot@pve!busy still, from " + cluster.controller(), "--finish");
+                .contains("but rot@pve!busy is still used from " + cluster.controller(), "--finish");
         assertThat(says(0, "rotate", "rot@pve!busy", "--finish")).contains("revoked rot@pve!busy in");
         assertThat(version(first(), "rot@pve!busy", old)).isEqualTo(401);
         assertThat(version(first(), "rot@pve!busy-r2", next)).isEqualTo(200);
     }
 
-    // ------------------------------------------------------------------ containing
+    // ------------------------------------------------------------------ revoke, trace, drill
 
     @Test
     @Tag("exhaustive")
-    void whoGoesOnTryingARevokedTokenIsNamed() throws InterruptedException {
+    void clientStillUsingRevokedTokenIsReported() throws InterruptedException {
         String secret = made("rev@pve", "leaked", in(30));
         assertThat(version(first(), "rev@pve!leaked", secret)).isEqualTo(200);
         AtomicBoolean trying = new AtomicBoolean(true);
@@ -353,22 +362,23 @@ final class RealTokenTest extends OwnState {
             assertThat(says(1, "revoke", "rev@pve!leaked", "--yes", "--watch", "8s"))
                     .contains(
                             "revoked rev@pve!leaked in",
-                            "gone on pve1, pve2, pve3",
-                            "refused: a call from %s, from where it was used before".formatted(cluster.controller()),
-                            "refused from %s (used it before)".formatted(cluster.controller()));
+                            "removal verified on pve1, pve2, pve3",
+                            "rejected a request from %s, which previously used the token"
+                                    .formatted(cluster.controller()),
+                            "rejected from %s (previously used the token)".formatted(cluster.controller()));
         } finally {
             trying.set(false);
             client.join();
         }
         assertThat(users()).doesNotContain("token:rev@pve!leaked:");
-        // Its ACL entry counts for nothing, and is gone with the next change of any kind.
+        // The token's ACL entry has no effect, and is dropped with the next change of any kind.
         first().sh("pveum user modify rev@pve --comment leaked");
         assertThat(users()).doesNotContain("rev@pve!leaked");
         assertThat(says(2, "revoke", "rev@pve!leaked", "--yes")).contains("no token rev@pve!leaked");
     }
 
     @Test
-    void aTraceTellsCallsAndTasks() {
+    void traceShowsRequestsAndTasks() {
         String secret = made("trace@pve", "bot", in(30));
         String credential = shown("trace@pve!bot", secret);
         assertThat(first().ask(credential, "POST", "/nodes/pve1/qemu/100/status/start")
@@ -380,9 +390,9 @@ final class RealTokenTest extends OwnState {
                 .isEqualTo(403);
         assertThat(says(0, "trace", "trace@pve!bot"))
                 .contains(
-                        "trace@pve!bot: 2 calls and 1 tasks",
-                        "2 calls from " + cluster.controller(),
-                        "1 calls refused with 403",
+                        "trace@pve!bot: 2 requests and 1 task ",
+                        "2 requests from " + cluster.controller(),
+                        "1 request denied with 403",
                         "pve1 200 POST /api2/json/nodes/pve1/qemu/100/status/start",
                         "pve1 OK task qmstart 100",
                         "pve3 403 GET /api2/json/cluster/status");
@@ -390,21 +400,21 @@ final class RealTokenTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void aDrillTimesEveryMemberAndLeavesNothing() {
+    void drillTimesEveryMemberAndLeavesNothingBehind() {
         // pveum rewrites the file in its own format.
         first().sh("pveum user modify root@pam --comment drill");
         String before = users();
         assertThat(says(0, "drill"))
-                .contains("made root@pam!holdfast-drill-", "revoked root@pam!holdfast-drill-")
-                .containsPattern("pve1: refused it [0-9.]+ s after the order")
-                .containsPattern("pve2: refused it [0-9.]+ s after the order")
-                .containsPattern("pve3: refused it [0-9.]+ s after the order");
+                .contains("created root@pam!holdfast-drill-", "revoked root@pam!holdfast-drill-")
+                .containsPattern("pve1: rejected the token [0-9.]+ s after the revocation started")
+                .containsPattern("pve2: rejected the token [0-9.]+ s after the revocation started")
+                .containsPattern("pve3: rejected the token [0-9.]+ s after the revocation started");
         assertThat(users()).isEqualTo(before);
     }
 
-    // ------------------------------------------------------------------ diagnosing
+    // ------------------------------------------------------------------ diagnose
 
-    /** What each step came to. */
+    /** Returns the result of each step. */
     private Map<String, String> diagnosed(int code, String id, String... more) {
         List<String> words = new ArrayList<>(List.of("diagnose", id, "--format", "json"));
         words.addAll(List.of(more));
@@ -421,7 +431,7 @@ final class RealTokenTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void aTokenThatWorksIsToldToWork() throws IOException {
+    void diagnoseConfirmsWorkingToken() throws IOException {
         String secret = made("diag@pve", "works", in(30));
         Map<String, String> steps = diagnosed(
                 0,
@@ -451,19 +461,19 @@ final class RealTokenTest extends OwnState {
                 .hasEntrySatisfying(
                         "authentication",
                         step -> assertThat(step)
-                                .startsWith("wrong pve1: a call with the given secret")
+                                .startsWith("wrong pve1: a request with the given secret")
                                 .contains("401"));
     }
 
     @Test
     @Tag("exhaustive")
-    void whatKeepsATokenOutIsNamed() {
+    void diagnoseExplainsWhyTokenIsRejected() {
         made("diag@pve", "over", in(-3));
         assertThat(diagnosed(1, "diag@pve!over"))
-                .hasEntrySatisfying("token", step -> assertThat(step).startsWith("wrong it expired on 20"));
+                .hasEntrySatisfying("token", step -> assertThat(step).startsWith("wrong the token expired on 20"));
         made("diag@pve", "unborn", "--expire 31536000");
         assertThat(diagnosed(1, "diag@pve!unborn").get("token"))
-                .startsWith("wrong it expired on 1971-01-01: it was born expired");
+                .startsWith("wrong the token expired on 1971-01-01: it was never valid");
         made("off@pve", "ci", in(30));
         first().sh("pveum user modify off@pve --enable 0");
         assertThat(diagnosed(1, "off@pve!ci").get("token"))
@@ -474,11 +484,11 @@ final class RealTokenTest extends OwnState {
         assertThat(diagnosed(1, "diag@pve!empty").get("token"))
                 .isEqualTo("wrong token.cfg has no secret for the token, so it cannot authenticate");
         assertThat(diagnosed(1, "diag@pve!nosuch").get("token"))
-                .startsWith("wrong diag@pve has no token named nosuch; it has ");
+                .startsWith("wrong diag@pve has no token named nosuch; existing tokens: ");
     }
 
     @Test
-    void whatItsUserLacksATokenLacks() throws IOException {
+    void tokenLacksPrivilegesThatItsUserLacks() throws IOException {
         String secret = made("bare@pve", "ci", in(30));
         assertThat(diagnosed(
                         1,
@@ -495,12 +505,12 @@ final class RealTokenTest extends OwnState {
                         "privilege separation",
                         step -> assertThat(step)
                                 .startsWith("wrong PVEVMUser on /pool/web")
-                                .contains("bare@pve lacks that there"));
+                                .contains("which user bare@pve lacks on that path"));
     }
 
     @Test
     @Tag("exhaustive")
-    void aStoppedProxyIsNamed() throws IOException {
+    void diagnoseReportsStoppedProxy() throws IOException {
         String secret = made("diag@pve", "proxy", in(30));
         RealNode down = cluster.node("pve2");
         down.stopProxy();
@@ -514,11 +524,11 @@ final class RealTokenTest extends OwnState {
                 .hasEntrySatisfying("authentication", step -> assertThat(step).startsWith("unknown pve2:"));
     }
 
-    // ------------------------------------------------------------------ the next release
+    // ------------------------------------------------------------------ Proxmox VE 9
 
     @Test
     @Tag("exhaustive")
-    void proxmoxVe9DoesTheSame() throws IOException {
+    void tokenCommandsWorkOnProxmoxVe9() throws IOException {
         RealCluster members = cluster;
         try (RealCluster nine = RealCluster.standalone(1, Release.TRIXIE)) {
             cluster = nine;
@@ -526,20 +536,23 @@ final class RealTokenTest extends OwnState {
             nine.access(USER_CFG);
             Path file = directory.resolve("nine.secret");
             assertThat(says(0, create("diag@pve!nine", "--secret-file", file.toString())))
-                    .contains("made diag@pve!nine", "200 for /version", "403 for /cluster/status");
+                    .contains("created diag@pve!nine", "200 for /version", "403 for /cluster/status");
             assertThat(diagnosed(0, "diag@pve!nine", "--secret-from", file.toString())
                             .get("authentication"))
                     .startsWith("right");
             Path next = directory.resolve("nine-r2.secret");
             says(0, "rotate", "diag@pve!nine", "--secret-file", next.toString());
-            assertThat(says(1, "rotate", "diag@pve!nine")).contains("was not used yet");
+            assertThat(says(1, "rotate", "diag@pve!nine"))
+                    .contains("the access log shows no use of diag@pve!nine-r2 yet");
             String secret = Files.readString(next).strip();
             assertThat(version(first(), "diag@pve!nine-r2", secret)).isEqualTo(200);
-            assertThat(says(0, "rotate", "diag@pve!nine")).contains("revoked diag@pve!nine in", "gone on pve1");
+            assertThat(says(0, "rotate", "diag@pve!nine"))
+                    .contains("revoked diag@pve!nine in", "removal verified on pve1");
             assertThat(says(0, "revoke", "diag@pve!nine-r2", "--yes", "--watch", "0"))
-                    .contains("gone on pve1");
+                    .contains("removal verified on pve1");
             assertThat(version(first(), "diag@pve!nine-r2", secret)).isEqualTo(401);
-            assertThat(says(0, "drill")).containsPattern("pve1: refused it [0-9.]+ s after the order");
+            assertThat(says(0, "drill"))
+                    .containsPattern("pve1: rejected the token [0-9.]+ s after the revocation started");
             assertThat(says(0, "list")).contains("0 tokens");
         } finally {
             cluster = members;

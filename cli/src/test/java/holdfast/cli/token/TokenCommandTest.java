@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
-/** {@code holdfast token} against embedded clusters, over real SSH: what each verb does, and what it refuses. */
+/** What each {@code holdfast token} subcommand does and refuses, over real SSH to embedded clusters. */
 @Tag("integration")
 @Tag("exhaustive")
 final class TokenCommandTest extends OwnState {
@@ -79,52 +79,52 @@ final class TokenCommandTest extends OwnState {
                 .toList();
     }
 
-    // ------------------------------------------------------------------ the life of a token
+    // ------------------------------------------------------------------ token life cycle
 
     @Test
-    void aTokenIsMadeVerifiedRotatedAndRevoked() throws IOException {
+    void tokenIsCreatedVerifiedRotatedAndRevoked() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(2)) {
             assertThat(says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one"))))
                     .contains(
-                            "made " + ID,
+                            "created " + ID,
                             "PVEVMUser on /pool/production for " + ID,
-                            "verified: 200 for /version, asked of pve1, pve2",
-                            "verified: 403 for /cluster/status, for which it lacks Sys.Audit on /");
+                            "verified: status 200 for /version on pve1, pve2",
+                            "verified: status 403 for /cluster/status (the token lacks Sys.Audit on /)");
             String one = secret("one");
             assertThat(UUID.fromString(one)).hasToString(one);
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("one"))))
                     .isEqualTo("rw-------");
             assertThat(says(cluster, 4, TokenNodes.create(ID, "--secret-file", file("again"))))
-                    .contains("nothing was changed", "exists already: holdfast token rotate " + ID);
+                    .contains("nothing was changed", "already exists; to replace it, run: holdfast token rotate " + ID);
             assertThat(directory.resolve("again")).doesNotExist();
 
             assertThat(says(cluster, 0, "verify", ID, "--secret-from", file("one")))
-                    .contains("200 for the version", "pve1, pve2", "403 for /cluster/status");
+                    .contains("status 200 for /version", "pve1, pve2", "403 for /cluster/status");
             Files.writeString(directory.resolve("wrong"), UUID.randomUUID().toString());
             assertThat(says(cluster, 1, "verify", ID, "--secret-from", file("wrong")))
-                    .contains("pve1 answered 401", "pve2 answered 401");
+                    .contains("pve1 returned 401", "pve2 returned 401");
             assertThat(says(cluster, 0, "list"))
                     .contains(
                             "practice: 2 tokens",
-                            HealthyAccess.TOKEN + " owner ops; for monitoring; expires on",
+                            HealthyAccess.TOKEN + " owner: ops; purpose: monitoring; expires on",
                             "last used on",
                             "from 192.0.2.200",
-                            ID + " owner ops; for nightly deploy; expires on",
+                            ID + " owner: ops; purpose: nightly deploy; expires on",
                             "PVEVMUser on /pool/production");
 
             assertThat(says(cluster, 0, "rotate", ID, "--secret-file", file("two")))
-                    .contains("made " + ID + "-r2", ID + " works as before");
-            assertThat(says(cluster, 1, "rotate", ID)).contains(ID + "-r2 was not used yet");
+                    .contains("created " + ID + "-r2", ID + " still works");
+            assertThat(says(cluster, 1, "rotate", ID)).contains("the access log shows no use of " + ID + "-r2 yet");
             used(cluster.node(2), ID + "-r2", "198.51.100.7", Instant.now(), "GET /api2/json/nodes", 200);
             assertThat(says(cluster, 0, "rotate", ID))
-                    .contains(ID + "-r2 is used (last", "revoked " + ID + " in", "gone on pve1, pve2");
+                    .contains(ID + "-r2 is in use (last", "revoked " + ID + " in", "removal verified on pve1, pve2");
             assertThat(records(cluster)).noneMatch(text -> text.contains(ID + ":") || text.contains("replaces="));
             assertThat(says(cluster, 1, "verify", ID, "--secret-from", file("one")))
                     .contains("401");
             says(cluster, 0, "verify", ID + "-r2", "--secret-from", file("two"));
 
             assertThat(says(cluster, 0, "revoke", ID + "-r2", "--yes", "--watch", "0"))
-                    .contains("revoked " + ID + "-r2 in", "gone on pve1, pve2");
+                    .contains("revoked " + ID + "-r2 in", "removal verified on pve1, pve2");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).doesNotContain(ID);
             assertThat(says(cluster, 2, "revoke", ID + "-r2", "--yes")).contains("has no token", "nothing was changed");
             assertThat(says(cluster, 1, "verify", ID + "-r2", "--secret-from", file("two")))
@@ -133,7 +133,7 @@ final class TokenCommandTest extends OwnState {
     }
 
     @Test
-    void aSecretGoesToACommandOrToATerminal() throws IOException {
+    void secretIsDeliveredToCommandOrTerminal() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(1)) {
             String vault = directory.resolve("vault").toString();
             assertThat(says(
@@ -143,7 +143,7 @@ final class TokenCommandTest extends OwnState {
                                     ID,
                                     "--secret-command",
                                     "{ echo \"$HOLDFAST_TOKEN\"; cat; } > '%s'".formatted(vault))))
-                    .contains("its secret piped to the command");
+                    .contains("the secret was piped to the command");
             assertThat(Files.readAllLines(Path.of(vault))).hasSize(2).first().isEqualTo(ID);
 
             ByteArrayOutputStream screen = new ByteArrayOutputStream();
@@ -163,24 +163,24 @@ final class TokenCommandTest extends OwnState {
     }
 
     @Test
-    void aSecretThatDoesNotArriveLeavesEverythingAsItWas() throws IOException {
+    void failedSecretDeliveryLeavesFilesUnchanged() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(2)) {
-            // Whoever writes the file orders it; from then on it stays as it is.
+            // The first write sorts the file, and later writes keep that order.
             says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
             List<String> before = records(cluster);
             assertThat(says(cluster, 4, TokenNodes.create(ID + "2", "--secret-command", "cat >/dev/null; exit 3")))
                     .contains(
-                            "the secret could not be handed over: the command ended with 3",
-                            "the token %s2 is not there".formatted(ID));
+                            "failed to deliver the secret: --secret-command exited with status 3",
+                            "token %s2 was not created or has been removed again".formatted(ID));
             assertThat(records(cluster)).isEqualTo(before);
             assertThat(says(cluster, 4, TokenNodes.create(ID + "2", "--secret-file", file("x".repeat(300)))))
-                    .contains("the secret could not be handed over", "is not there");
+                    .contains("failed to deliver the secret", "was not created or has been removed again");
             assertThat(records(cluster)).isEqualTo(before);
         }
     }
 
     @Test
-    void syslogThatTakesNothingStopsNothing() throws IOException {
+    void syslogFailureIsIgnored() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(1)) {
             cluster.node(1).file("/bin/logger", "#!/bin/sh\nexit 1\n");
             says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
@@ -189,7 +189,7 @@ final class TokenCommandTest extends OwnState {
     }
 
     @Test
-    void aSecretThatAFailingCommandPrintedIsInNoMessage() throws IOException {
+    void secretPrintedByFailingCommandIsRedacted() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(1)) {
             String leaked = UUID.randomUUID().toString();
             String pveum = cluster.node(1).read("/bin/pveum");
@@ -201,7 +201,7 @@ final class TokenCommandTest extends OwnState {
                                     "\ncase \"\\$*\" in *'token add'*) echo '{\"value\":\"%s\"}'; exit 7;; esac\n"
                                             .formatted(leaked)));
             assertThat(says(cluster, 4, TokenNodes.create(ID, "--secret-file", file("one"))))
-                    .contains("user token add", "(a secret)", "is not there")
+                    .contains("user token add", "(secret redacted)", "was not created or has been removed again")
                     .doesNotContain(leaked);
             try (Stream<Path> own = Files.walk(directory);
                     Stream<Path> state = Files.walk(Program.of(cluster).state())) {
@@ -215,76 +215,78 @@ final class TokenCommandTest extends OwnState {
     }
 
     @Test
-    void aDrillNamesEveryMemberAndLeavesNothing() throws IOException {
+    void drillReportsEveryMemberAndLeavesNothingBehind() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(3)) {
             assertThat(says(cluster, 0, "drill"))
-                    .contains("made root@pam!holdfast-drill-")
-                    .containsPattern("pve1: refused it [0-9.]+ s after the order")
-                    .containsPattern("pve3: refused it [0-9.]+ s after the order");
+                    .contains("created root@pam!holdfast-drill-")
+                    .containsPattern("pve1: rejected the token [0-9.]+ s after the revocation started")
+                    .containsPattern("pve3: rejected the token [0-9.]+ s after the revocation started");
             assertThat(records(cluster)).noneMatch(text -> text.contains("holdfast-drill"));
         }
     }
 
     @Test
-    void withoutQuorumNothingIsChanged() throws IOException {
+    void nothingIsChangedWithoutQuorum() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(3)) {
             cluster.stopCorosync(cluster.node(2), cluster.node(3));
             List<String> before = records(cluster);
             assertThat(says(cluster, 4, TokenNodes.create(ID, "--secret-file", file("one"))))
-                    .contains("nothing was changed: no member of cluster practice can be written to now");
+                    .contains("nothing was changed: no member of cluster practice is currently writable");
             says(cluster, 4, "revoke", HealthyAccess.TOKEN, "--yes");
             says(cluster, 4, "rotate", HealthyAccess.TOKEN, "--secret-file", file("one"));
             says(cluster, 4, "drill");
             assertThat(records(cluster)).isEqualTo(before);
             assertThat(directory.resolve("one")).doesNotExist();
-            // What changes nothing goes on.
+            // Read-only commands still work.
             says(cluster, 0, "list");
         }
     }
 
     @Test
-    void aClusterThatCannotSpareAMemberCanStillRevoke() throws IOException {
+    void clusterWithoutSpareVoteCanStillRevoke() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(3)) {
             cluster.stopCorosync(cluster.node(3));
             says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
-            assertThat(says(cluster, 0, "revoke", ID, "--yes", "--watch", "0")).contains("gone on pve1, pve2, pve3");
+            assertThat(says(cluster, 0, "revoke", ID, "--yes", "--watch", "0"))
+                    .contains("removal verified on pve1, pve2, pve3");
         }
     }
 
     @Test
-    void aSuccessorThatLetsNobodyInEndsNoRotation() throws IOException {
+    void expiredSuccessorCannotFinishRotation() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(1)) {
             says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
             says(cluster, 0, "rotate", ID, "--secret-file", file("two"));
             assertThat(says(cluster, 1, "rotate", ID))
-                    .contains("if the secret of " + ID + "-r2 never arrived, do not finish");
+                    .contains("if you never received the secret of " + ID + "-r2, do not finish");
             PracticeNode node = cluster.node(1);
             node.file(
                     "/etc/pve/user.cfg",
                     node.read("/etc/pve/user.cfg").replaceAll("(deploy-r2):\\d+:", "$1:1577836800:"));
             assertThat(says(cluster, 2, "rotate", ID, "--finish"))
-                    .contains("it is expired: holdfast token revoke '" + ID + "-r2', then rotate again");
+                    .contains("has expired; run holdfast token revoke '" + ID + "-r2', then rotate again");
             assertThat(node.read("/etc/pve/user.cfg")).contains("token:" + ID + ":");
         }
     }
 
     @Test
-    void aRotationIsNotFinishedByTheLogsOfSomeMembersAlone() throws IOException {
+    void rotationRequiresLogsOfAllMembers() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(2)) {
             says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
             says(cluster, 0, "rotate", ID, "--secret-file", file("two"));
             used(cluster.node(1), ID + "-r2", "198.51.100.7", Instant.now(), "GET /api2/json/nodes", 200);
             used(cluster.node(2), ID, "198.51.100.8", Instant.now().plusSeconds(5), "GET /api2/json/nodes", 200);
             assertThat(says(cluster, 1, "rotate", ID, "-l", "pve1"))
-                    .contains("whether " + ID + "-r2 is used is not known", "the access log of pve2 was not collected");
+                    .contains(
+                            "cannot determine whether " + ID + "-r2 is in use",
+                            "the access log of pve2 was not collected");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).contains("token:" + ID + ":");
-            assertThat(says(cluster, 1, "rotate", ID))
-                    .contains("but not from 198.51.100.8, from where " + ID + " was used");
+            assertThat(says(cluster, 1, "rotate", ID)).contains("but not yet from 198.51.100.8, which used " + ID);
         }
     }
 
     @Test
-    void oneClusterAtATimeIsChanged() throws IOException {
+    void onlyOneClusterIsChangedAtOnce() throws IOException {
         try (PracticeCluster fleet = PracticeCluster.fleet(2, 1)) {
             for (String[] verb : List.of(
                     TokenNodes.create(ID, "--secret-file", file("one")),
@@ -292,17 +294,17 @@ final class TokenCommandTest extends OwnState {
                     new String[] {"rotate", HealthyAccess.TOKEN, "--secret-file", file("one")},
                     new String[] {"diagnose", HealthyAccess.TOKEN},
                     new String[] {"drill"})) {
-                assertThat(says(fleet, 2, verb)).contains("2 clusters (practice1, c2n1): choose one with -l");
+                assertThat(says(fleet, 2, verb)).contains("2 clusters (practice1, c2n1); select one with -l");
             }
             assertThat(says(fleet, 0, "list")).contains("practice1: 1 token", "c2n1", HealthyAccess.TOKEN);
             assertThat(says(fleet, 0, TokenNodes.create(ID, "--secret-file", file("one"), "-l", "c2n1")))
-                    .contains("asked of c2n1");
+                    .contains("/version on c2n1");
             assertThat(fleet.node(1).read("/etc/pve/user.cfg")).doesNotContain(ID);
             assertThat(fleet.node(3).read("/etc/pve/user.cfg")).contains("token:" + ID);
         }
     }
 
-    // ------------------------------------------------------------------ reading
+    // ------------------------------------------------------------------ read-only commands
 
     private static JsonNode json(PracticeCluster cluster, int code, String... more) throws IOException {
         List<String> words = new ArrayList<>(List.of(more));
@@ -321,7 +323,7 @@ final class TokenCommandTest extends OwnState {
     }
 
     @Test
-    void reportsAreAsTheirSchemaSays() throws IOException {
+    void reportsMatchSchema() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(2)) {
             cluster.share(LargeAccess.at(Instant.now(), 8).files());
             JsonNode list = json(cluster, 0, "list");
@@ -349,18 +351,18 @@ final class TokenCommandTest extends OwnState {
             assertThat(events.get(1).get("address").isNull()).isTrue();
             assertThat(events.get(2).get("status").asString()).isEqualTo("403");
             assertThat(says(cluster, 0, "trace", id, "--last", "1"))
-                    .contains("2 calls and 1 tasks", "1 calls from 198.51.100.8", "1 calls refused with 403")
+                    .contains("2 requests and 1 task ", "1 request from 198.51.100.8", "1 request denied with 403")
                     .doesNotContain("qmstart");
 
             JsonNode steps = json(cluster, 1, "diagnose", "svc-11@pve!secretless", "--path", "/storage/none")
                     .get("steps");
             assertThat(steps).hasSize(9);
-            assertThat(steps.get(2).get("because").asString()).contains("token.cfg has no secret for it");
+            assertThat(steps.get(2).get("because").asString()).contains("token.cfg has no secret for the token");
         }
     }
 
     @Test
-    void whatAnotherClusterSaysOfAnUnreadOneIsKeptApart() throws IOException {
+    void listReportsUnreachableClusterSeparately() throws IOException {
         try (PracticeCluster fleet = PracticeCluster.fleet(1, 1)) {
             fleet.node(2).refuse();
             Invocation said = token(fleet, "list", "--format", "json");
@@ -372,10 +374,10 @@ final class TokenCommandTest extends OwnState {
     }
 
     @Test
-    void aProofIsNobodysTrouble() throws IOException {
+    void diagnoseIgnoresVerificationRequests() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(2)) {
             says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
-            // The call that had to be refused is in the log; who is asked why the token fails does not blame it.
+            // The log contains the request that was meant to be denied, which diagnose must not count as a failure.
             assertThat(cluster.node(1).read("/var/log/pveproxy/access.log")).contains("\" 403 ");
             assertThat(says(
                             cluster,
@@ -390,64 +392,73 @@ final class TokenCommandTest extends OwnState {
                             file("one")))
                     .contains("the token authenticates with the given secret", "VM.PowerMgmt on /vms/100");
             assertThat(says(cluster, 0, "diagnose", ID, "--secret-from", file("one")))
-                    .contains("the access log has no 403 of it");
+                    .contains("the access log has no 403 for the token");
             used(cluster.node(1), ID, "198.51.100.7", Instant.now(), "GET /api2/json/cluster/status", 403);
             assertThat(says(cluster, 1, "diagnose", ID, "--secret-from", file("one")))
-                    .contains("it lacks a right, its secret is fine");
+                    .contains("the secret is valid, but the token lacks a permission");
         }
     }
 
-    // ------------------------------------------------------------------ mistakes
+    // ------------------------------------------------------------------ usage errors
 
-    static Stream<Arguments> mistakes() {
+    static Stream<Arguments> usageErrors() {
         return Stream.of(
-                Arguments.of("'ci@pve' is not a token", TokenNodes.create("ci@pve")),
-                Arguments.of("'@ops' is not a token", TokenNodes.create("@ops")),
-                Arguments.of("'ci!x' is not a token", new String[] {"revoke", "ci!x", "--yes"}),
-                Arguments.of("in quotes: the shell has a meaning for !", new String[] {"rotate", "ci@pve"}),
-                Arguments.of("neither a token", new String[] {"trace", "@ops"}),
-                Arguments.of("--last takes 1 to 100000, not 0", new String[] {"trace", ID, "--last", "0"}),
-                Arguments.of("--format takes console or json, not 'csv'", new String[] {"list", "--format", "csv"}),
-                Arguments.of("--format takes console or json, not 'x'", new String[] {"trace", ID, "--format", "x"}),
-                Arguments.of("--format takes console or json, not 'x'", new String[] {"diagnose", ID, "--format", "x"}),
-                Arguments.of("--privilege needs --path", new String[] {"diagnose", ID, "--privilege", "VM.Audit"}),
-                Arguments.of("where should the secret go?", TokenNodes.create(ID)),
-                Arguments.of("choose one", TokenNodes.create(ID, "--secret-file", "x", "--secret-command", "cat")),
+                Arguments.of("'ci@pve' is not a valid token ID", TokenNodes.create("ci@pve")),
+                Arguments.of("'@ops' is not a valid token ID", TokenNodes.create("@ops")),
+                Arguments.of("'ci!x' is not a valid token ID", new String[] {"revoke", "ci!x", "--yes"}),
+                Arguments.of("quoted, because ! is special in the shell", new String[] {"rotate", "ci@pve"}),
+                Arguments.of("is not a valid token (such as 'ci@pve!deploy') or user", new String[] {"trace", "@ops"}),
+                Arguments.of("--last must be between 1 and 100000, not 0", new String[] {"trace", ID, "--last", "0"}),
+                Arguments.of("--format expects console or json, not 'csv'", new String[] {"list", "--format", "csv"}),
+                Arguments.of("--format expects console or json, not 'x'", new String[] {"trace", ID, "--format", "x"}),
                 Arguments.of(
-                        "exists, and a secret replaces nothing", TokenNodes.create(ID, "--secret-file", "/etc/passwd")),
-                Arguments.of("cannot be written to", TokenNodes.create(ID, "--secret-file", "/nowhere/at/all")),
-                Arguments.of("--role and --path belong together", new String[] {
+                        "--format expects console or json, not 'x'", new String[] {"diagnose", ID, "--format", "x"}),
+                Arguments.of("--privilege requires --path", new String[] {"diagnose", ID, "--privilege", "VM.Audit"}),
+                Arguments.of("the secret is printed only to a terminal", TokenNodes.create(ID)),
+                Arguments.of(
+                        "--secret-file and --secret-command cannot be combined",
+                        TokenNodes.create(ID, "--secret-file", "x", "--secret-command", "cat")),
+                Arguments.of(
+                        "already exists and will not be overwritten",
+                        TokenNodes.create(ID, "--secret-file", "/etc/passwd")),
+                Arguments.of("is not a writable directory", TokenNodes.create(ID, "--secret-file", "/nowhere/at/all")),
+                Arguments.of("--role and --path must be used together", new String[] {
                     "create", ID, "--role", "PVEVMUser", "--owner", "a", "--purpose", "b", "--secret-file", "x"
                 }),
-                Arguments.of("--role would do nothing", TokenNodes.create(ID, "--no-privilege-separation")),
-                Arguments.of("2001-01-01 is over", TokenNodes.create(ID, "--expires", "2001-01-01")),
-                Arguments.of("2001-01-01 is over", new String[] {"rotate", ID, "--expires", "2001-01-01"}),
-                Arguments.of("takes a number of days", TokenNodes.create(ID, "--expires", "soon")),
-                Arguments.of("takes a number of days", TokenNodes.create(ID, "--expires", "0")),
-                Arguments.of("takes a number of days", TokenNodes.create(ID, "--expires", "2027-02-30")),
-                Arguments.of("takes a number of days", TokenNodes.create(ID, "--expires", "-1d")),
+                Arguments.of(
+                        "--role cannot be combined with --no-privilege-separation",
+                        TokenNodes.create(ID, "--no-privilege-separation")),
+                Arguments.of("2001-01-01 is in the past", TokenNodes.create(ID, "--expires", "2001-01-01")),
+                Arguments.of("2001-01-01 is in the past", new String[] {"rotate", ID, "--expires", "2001-01-01"}),
+                Arguments.of("must be a number of days", TokenNodes.create(ID, "--expires", "soon")),
+                Arguments.of("must be a number of days", TokenNodes.create(ID, "--expires", "0")),
+                Arguments.of("must be a number of days", TokenNodes.create(ID, "--expires", "2027-02-30")),
+                Arguments.of("must be a number of days", TokenNodes.create(ID, "--expires", "-1d")),
                 Arguments.of("--owner", new String[] {"create", ID, "--purpose", "b"}),
-                Arguments.of("one line", TokenNodes.create(ID, "--owner", "a\nb")),
-                Arguments.of("one line", TokenNodes.create(ID, "--purpose", " ")),
-                Arguments.of("is not the name of a role", TokenNodes.create(ID, "--role", "a b")),
-                Arguments.of("--watch takes a time", new String[] {"revoke", ID, "--watch", "always"}),
-                Arguments.of("--of takes a user", new String[] {"drill", "--of", "ops"}),
+                Arguments.of("a single line", TokenNodes.create(ID, "--owner", "a\nb")),
+                Arguments.of("a single line", TokenNodes.create(ID, "--purpose", " ")),
+                Arguments.of("is not a valid role name", TokenNodes.create(ID, "--role", "a b")),
+                Arguments.of("--watch expects a duration", new String[] {"revoke", ID, "--watch", "always"}),
+                Arguments.of("--of must be a user", new String[] {"drill", "--of", "ops"}),
                 Arguments.of("--secret-from", new String[] {"verify", ID}),
-                Arguments.of("cannot be read", new String[] {"verify", ID, "--secret-from", "/nowhere"}),
+                Arguments.of("cannot read /nowhere", new String[] {"verify", ID, "--secret-from", "/nowhere"}),
                 Arguments.of(
-                        "does not hold a token's secret", new String[] {"verify", ID, "--secret-from", "/dev/null"}),
+                        "does not contain a valid token secret",
+                        new String[] {"verify", ID, "--secret-from", "/dev/null"}),
                 Arguments.of(
-                        "does not hold a token's secret", new String[] {"diagnose", ID, "--secret-from", "/dev/null"}),
+                        "does not contain a valid token secret",
+                        new String[] {"diagnose", ID, "--secret-from", "/dev/null"}),
                 Arguments.of(
-                        "does not hold a token's secret", new String[] {"verify", ID, "--secret-from", "/dev/zero"}),
-                Arguments.of("Unknown option", new String[] {"list", "--frobnicate"}));
+                        "does not contain a valid token secret",
+                        new String[] {"verify", ID, "--secret-from", "/dev/zero"}),
+                Arguments.of("unknown option '--frobnicate'", new String[] {"list", "--frobnicate"}));
     }
 
     @ParameterizedTest
-    @MethodSource("mistakes")
-    void aMistakeIsToldAndNobodyIsContacted(String words, String[] verb) throws IOException {
+    @MethodSource("usageErrors")
+    void usageErrorIsReportedBeforeAnyConnection(String words, String[] verb) throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
-            // A value that is given again is the one that counts.
+            // If an option is repeated, keep only its last value.
             List<String> once = new ArrayList<>(List.of(verb));
             for (String option : List.of("--expires", "--owner", "--purpose")) {
                 if (once.indexOf(option) != once.lastIndexOf(option)) {
@@ -464,27 +475,28 @@ final class TokenCommandTest extends OwnState {
     }
 
     @Test
-    void aVerbIsNeeded() {
+    void subcommandIsRequired() {
         Invocation said = Invocation.of("token");
         assertThat(said.code()).isEqualTo(2);
-        assertThat(said.err()).contains("token needs a word more: list, create, verify");
+        assertThat(said.err()).contains("token requires a subcommand: list, create, verify");
     }
 
     @Test
-    void whoCannotBeAskedSaysYesBeforehand() throws IOException {
+    void nonInteractiveUseRequiresExplicitOptions() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(1)) {
-            assertThat(says(cluster, 2, "revoke", HealthyAccess.TOKEN)).contains("nobody can be asked", "--yes");
+            assertThat(says(cluster, 2, "revoke", HealthyAccess.TOKEN)).contains("cannot prompt for input", "--yes");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).contains(HealthyAccess.TOKEN);
-            assertThat(says(cluster, 2, "rotate", HealthyAccess.TOKEN)).contains("where should the secret go?");
+            assertThat(says(cluster, 2, "rotate", HealthyAccess.TOKEN))
+                    .contains("the secret is printed only to a terminal");
             assertThat(says(cluster, 2, "rotate", HealthyAccess.TOKEN, "--finish"))
-                    .contains("was not begun");
+                    .contains("is in progress; omit --finish to start one");
             assertThat(says(cluster, 2, "rotate", "monitoring@pve!none")).contains("has no token monitoring@pve!none");
             assertThat(records(cluster)).noneMatch(text -> text.contains("-r2"));
         }
     }
 
     @Test
-    void createAndRotateRespectTheClustersTokenPolicy() throws IOException {
+    void createAndRotateRespectClusterTokenPolicy() throws IOException {
         try (PracticeCluster cluster = TokenNodes.start(1)) {
             String whole = "olga.operator@pve!whole";
             says(
@@ -511,7 +523,7 @@ final class TokenCommandTest extends OwnState {
                     .contains("(require-privilege-separation)", "fix --checks access.token-privilege-separation");
             assertThat(records(cluster)).isEqualTo(before);
             assertThat(says(cluster, 0, "rotate", ID, "--secret-file", file("two")))
-                    .contains("is shortened to max-lifetime=604800", "made " + ID + "-r2");
+                    .contains("was shortened to max-lifetime=604800", "created " + ID + "-r2");
         }
     }
 }

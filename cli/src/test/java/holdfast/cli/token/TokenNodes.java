@@ -10,12 +10,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Embedded clusters whose tokens can be made and used, and {@code holdfast token} over them. */
+/** Starts embedded clusters on which tokens can be created and used, and runs {@code holdfast token} against them. */
 public final class TokenNodes {
 
     private TokenNodes() {}
 
-    /** A node's pveum and API are Perl programs there; a machine whose perl lacks a module skips what needs them. */
+    /**
+     * An embedded node's pveum and API are Perl programs, so tests that need them are skipped if a Perl module is
+     * missing.
+     */
     public static void assumePerl() {
         boolean there;
         try {
@@ -33,14 +36,14 @@ public final class TokenNodes {
         assumeTrue(there, "this machine has no perl with JSON::PP and Digest::SHA: embedded nodes have no pveum");
     }
 
-    /** Refusals come at once, instead of after three seconds. */
+    /** Starts a cluster that rejects requests immediately instead of after three seconds. */
     public static PracticeCluster start(int size) throws IOException {
         return PracticeCluster.start(size)
                 .share("/etc/holdfast-lab/refusal-delay", "0.05\n")
                 .share("/etc/holdfast-lab/lock-patience", "0.2\n");
     }
 
-    /** A verb as ops, who becomes root. */
+    /** Runs a subcommand as ops, with sudo. */
     static Invocation token(PracticeCluster cluster, String... more) {
         List<String> words = new ArrayList<>(List.of("token"));
         words.addAll(List.of(more));
@@ -61,14 +64,14 @@ public final class TokenNodes {
                 "4");
     }
 
-    /** All that was said, as one line, where it ended as it should. */
+    /** Asserts the exit code, and returns all output as a single line. */
     public static String says(PracticeCluster cluster, int code, String... more) {
         Invocation said = token(cluster, more);
         assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);
         return (said.out() + said.err()).strip().replaceAll("\\s+", " ");
     }
 
-    /** A token for one of the operators, who may do what it may. */
+    /** Returns the arguments that create a token with a role that the operators have themselves. */
     public static String[] create(String id, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 "create",
