@@ -56,7 +56,7 @@ final class Lines {
      */
     static Entry read(byte[] line, String previous) throws Broken {
         if (!isWhole(line)) {
-            throw new Broken("the line was modified after it was written: its digest does not match");
+            throw new Broken("the line was modified after it was written (digest mismatch)");
         }
         JsonNode json;
         try {

@@ -316,7 +316,7 @@ public final class Runs {
         }
         if (found.isEmpty()) {
             throw new JournalException(
-                    "run '%s' not found in %s%s; to list runs, use 'holdfast history'",
+                    "run '%s' not found in %s (see 'holdfast history')%s",
                     wanted, directory, Problems.hint(wanted, ids));
         }
         return found.getFirst();

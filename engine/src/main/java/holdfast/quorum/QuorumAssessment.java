@@ -304,10 +304,10 @@ public final class QuorumAssessment {
         if (!lowered.isEmpty()) {
             ClusterState.RespondingMember first = lowered.get(0);
             against.add(
-                    "corosync on %s expects %d votes, but %d are configured: the value was lowered with 'pvecm expected', so the cluster may be in a split-brain state"
+                    "corosync on %s expects %s, but %d are configured: the value was lowered with 'pvecm expected', so the cluster may be in a split-brain state"
                                     .formatted(
                                             names(lowered),
-                                            first.count().expected(),
+                                            Plural.count(first.count().expected(), "vote"),
                                             first.configured().orElse(0))
                             + missing());
             int configured = first.configured().orElse(0);

@@ -125,7 +125,7 @@ public final class Scan {
      */
     public Result run(List<Assignment> assignments) throws InterruptedException {
         ExecutorService judging = Executors.newFixedThreadPool(
-                JUDGES, Thread.ofPlatform().daemon().name("judge-", 0).factory());
+                JUDGES, Thread.ofPlatform().daemon().name("evaluate-", 0).factory());
         try (Spool spool = new Spool()) {
             return new Sweep(assignments, spool, judging).result();
         } finally {

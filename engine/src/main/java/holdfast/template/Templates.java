@@ -158,7 +158,7 @@ public final class Templates {
             if (!files.contains(file)) {
                 problems.add(
                         Where.in(mine.file().toString()),
-                        "does not match any built-in template%s; to list them, run 'holdfast templates'"
+                        "does not match any built-in template (see 'holdfast templates')%s"
                                 .formatted(Problems.hint(file, files)));
             }
         });
@@ -181,8 +181,8 @@ public final class Templates {
                 .filter(use -> !variables.contains(use.name()))
                 .forEach(use -> problems.add(
                         where(name, use.line(), use.column()),
-                        "undefined variable \"%s\"%s; to list the variables, run 'holdfast templates %s'"
-                                .formatted(use.name(), Problems.hint(use.name(), variables), name)));
+                        "undefined variable \"%s\" (see 'holdfast templates %s')%s"
+                                .formatted(use.name(), name, Problems.hint(use.name(), variables))));
         try {
             syntax(name);
         } catch (ParseException e) {

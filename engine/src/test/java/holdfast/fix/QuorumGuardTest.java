@@ -70,8 +70,7 @@ final class QuorumGuardTest {
 
     @Test
     void forcedQuorumIsBlocked() {
-        assertThat(shut("expected-lowered", "pve1"))
-                .contains("expects 1 votes, but 3 are configured", "pvecm expected");
+        assertThat(shut("expected-lowered", "pve1")).contains("expects 1 vote, but 3 are configured", "pvecm expected");
     }
 
     @Test

@@ -396,7 +396,7 @@ final class TemplatesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "ok ${numbr} | 1:6: undefined variable \"numbr\"; did you mean \"number\"?",
+                "ok ${numbr} | 1:6: undefined variable \"numbr\" (see 'holdfast templates area/file.conf'); did you mean \"number\"?",
                 "<#list hosts as host>${host}</#list>${host} | 1:39: undefined variable \"host\"",
                 "<#if truth>x | 1:",
                 "${number | 1:1: only the ${variable} syntax is supported",

@@ -104,7 +104,7 @@ final class HistoryVerifyCommand implements Callable<Integer> {
         Optional<String> witnessed = Store.witnessed(options.address(), environment.state());
         if (witnessed.isPresent() || head != null) {
             faults.add(new Verification.Fault(
-                    "the history",
+                    "history database",
                     "%s is missing%s"
                             .formatted(
                                     where,

@@ -185,8 +185,8 @@ public final class SshOptionGroup {
             }
         }
         if (!said.isEmpty()) {
-            notices.accept("using %s from %s; use --no-ansible-config to ignore it"
-                    .formatted(String.join(", ", said), String.join(", ", sources)));
+            notices.accept("using login settings from %s: %s; use --no-ansible-config to ignore them"
+                    .formatted(String.join(", ", sources), String.join(", ", said)));
         }
     }
 
