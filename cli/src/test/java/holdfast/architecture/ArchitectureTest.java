@@ -28,11 +28,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 
-@AnalyzeClasses(packages = "holdfast", importOptions = ArchitectureTest.OnlyTheProgram.class)
+@AnalyzeClasses(packages = "holdfast", importOptions = ArchitectureTest.MainClassesOnly.class)
 final class ArchitectureTest {
 
-    /** Neither directories of tests nor jars of them. */
-    static final class OnlyTheProgram implements ImportOption {
+    /** Excludes test directories and test JARs. */
+    static final class MainClassesOnly implements ImportOption {
         @Override
         public boolean includes(Location location) {
             return !location.contains("/test-classes/") && !location.contains("-tests.jar");
@@ -40,7 +40,7 @@ final class ArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule rooms_are_pure = classes()
+    static final ArchRule checks_are_pure = classes()
             .that()
             .resideInAPackage("holdfast.checks.*..")
             .should()
@@ -63,10 +63,10 @@ final class ArchitectureTest {
                     "java.time..",
                     "org.jspecify..",
                     "com.google.errorprone.annotations..")
-            .because("a check that reads, sleeps or prints by itself cannot be shared, planned or tested");
+            .because("a check that does its own I/O, sleeps or prints cannot be shared, planned or tested");
 
     @ArchTest
-    static final ArchRule rooms_touch_nothing_of_the_machine_they_run_on = noClasses()
+    static final ArchRule checks_do_not_access_the_local_machine = noClasses()
             .that()
             .resideInAnyPackage(
                     "holdfast.checks.*..",
@@ -81,7 +81,7 @@ final class ArchitectureTest {
             .belongToAnyOf(System.class, Runtime.class, Thread.class, ProcessBuilder.class, java.time.Clock.class);
 
     @ArchTest
-    static final ArchRule rooms_have_no_clock = noClasses()
+    static final ArchRule checks_do_not_read_the_clock = noClasses()
             .that()
             .resideInAnyPackage(
                     "holdfast.checks.*..",
@@ -95,7 +95,7 @@ final class ArchitectureTest {
             .callMethod(java.time.Instant.class, "now")
             .orShould()
             .callMethod(java.time.LocalDate.class, "now")
-            .because("the same facts must judge the same tomorrow");
+            .because("the same facts must always give the same result");
 
     @ArchTest
     static final ArchRule discovery_is_pure = noClasses()
@@ -116,10 +116,10 @@ final class ArchitectureTest {
             .belongToAnyOf(System.class, Thread.class, java.time.Clock.class, java.net.Socket.class)
             .orShould()
             .callMethod(java.time.Instant.class, "now")
-            .because("what hostile nodes said is compared where nothing can be reached or written");
+            .because("output from untrusted nodes is compared in code without network or file access");
 
     @ArchTest
-    static final ArchRule what_has_changed_is_found_out_without_a_clock_or_a_file = noClasses()
+    static final ArchRule drift_detection_uses_no_clock_or_io = noClasses()
             .that()
             .resideInAPackage("holdfast.drift")
             .or()
@@ -136,19 +136,19 @@ final class ArchitectureTest {
             .belongToAnyOf(System.class, Thread.class, ProcessBuilder.class, java.time.Clock.class)
             .orShould()
             .callMethod(java.time.Instant.class, "now")
-            .because("the same two runs differ in the same things tomorrow");
+            .because("comparing the same two runs must always give the same differences");
 
     @ArchTest
-    static final ArchRule only_notices_leave_by_the_web = noClasses()
+    static final ArchRule only_notifications_use_http = noClasses()
             .that()
             .resideOutsideOfPackages("holdfast.notify", "holdfast.lab..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.net.http..")
-            .because("nothing else talks to a server than SSH");
+            .because("everything else reaches the nodes over SSH");
 
     @ArchTest
-    static final ArchRule areas_do_not_lean_on_each_other =
+    static final ArchRule check_packages_are_independent =
             slices().matching("holdfast.checks.(*)..").should().notDependOnEachOther();
 
     @ArchTest
@@ -156,7 +156,7 @@ final class ArchitectureTest {
             slices().matching("holdfast.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule only_node_ssh_knows_mina = noClasses()
+    static final ArchRule only_node_ssh_uses_mina = noClasses()
             .that()
             .resideOutsideOfPackages("holdfast.node.ssh..", "holdfast.lab..")
             .should()
@@ -164,7 +164,7 @@ final class ArchitectureTest {
             .resideInAnyPackage("org.apache.sshd..", "org.bouncycastle..");
 
     @ArchTest
-    static final ArchRule only_template_knows_freemarker = noClasses()
+    static final ArchRule only_template_uses_freemarker = noClasses()
             .that()
             .resideOutsideOfPackage("holdfast.template..")
             .should()
@@ -172,7 +172,7 @@ final class ArchitectureTest {
             .resideInAPackage("freemarker..");
 
     @ArchTest
-    static final ArchRule only_backup_knows_archives = noClasses()
+    static final ArchRule only_backup_uses_archives = noClasses()
             .that()
             .resideOutsideOfPackage("holdfast.backup")
             .should()
@@ -180,7 +180,7 @@ final class ArchitectureTest {
             .resideInAPackage("org.apache.commons.compress..");
 
     @ArchTest
-    static final ArchRule only_yaml_knows_the_yaml_parser = noClasses()
+    static final ArchRule only_yaml_uses_the_yaml_parser = noClasses()
             .that()
             .resideOutsideOfPackage("holdfast.yaml..")
             .should()
@@ -188,7 +188,7 @@ final class ArchitectureTest {
             .resideInAPackage("org.yaml..");
 
     @ArchTest
-    static final ArchRule only_store_knows_databases = noClasses()
+    static final ArchRule only_store_uses_databases = noClasses()
             .that()
             .resideOutsideOfPackage("holdfast.store")
             .should()
@@ -196,7 +196,7 @@ final class ArchitectureTest {
             .resideInAnyPackage("java.sql..", "javax.sql..", "org.sqlite..", "org.postgresql..");
 
     @ArchTest
-    static final ArchRule the_store_visits_nothing = classes()
+    static final ArchRule store_does_not_connect_to_nodes = classes()
             .that()
             .resideInAPackage("holdfast.store")
             .should()
@@ -216,7 +216,7 @@ final class ArchitectureTest {
                     "com.google.errorprone.annotations..");
 
     @ArchTest
-    static final ArchRule a_finished_run_is_plain_data = noClasses()
+    static final ArchRule results_are_plain_data = noClasses()
             .that()
             .resideInAPackage("holdfast.result")
             .should()
@@ -229,22 +229,23 @@ final class ArchitectureTest {
                     "java.util.concurrent..",
                     "java.io..",
                     "java.nio.file..")
-            .because("reports, the history and news need what was found, not the threads and scripts that found it");
+            .because(
+                    "reports, the history and notifications need the results, not the threads and scripts behind them");
 
-    private static final String[] SHARED_BY_VERBS = {
+    private static final String[] SHARED_BY_COMMANDS = {
         "holdfast.cli.console", "holdfast.cli.options", "holdfast.cli.settings"
     };
 
     @ArchTest
-    static final ArchRule what_all_verbs_share_knows_no_verb = noClasses()
+    static final ArchRule shared_cli_packages_depend_on_no_command = noClasses()
             .that()
-            .resideInAnyPackage(SHARED_BY_VERBS)
+            .resideInAnyPackage(SHARED_BY_COMMANDS)
             .should()
-            .dependOnClassesThat(resideInAPackage("holdfast.cli..").and(not(resideInAnyPackage(SHARED_BY_VERBS))))
-            .because("a verb is found by its first word, and read without the others");
+            .dependOnClassesThat(resideInAPackage("holdfast.cli..").and(not(resideInAnyPackage(SHARED_BY_COMMANDS))))
+            .because("a command is selected by its first word and loaded without the other commands");
 
     @ArchTest
-    static final ArchRule only_cli_knows_picocli = noClasses()
+    static final ArchRule only_cli_uses_picocli = noClasses()
             .that()
             .resideOutsideOfPackage("holdfast.cli..")
             .should()
@@ -263,7 +264,7 @@ final class ArchitectureTest {
             .callMethod(Throwable.class, "printStackTrace");
 
     @ArchTest
-    static final ArchRule only_cli_ends_the_process = noClasses()
+    static final ArchRule only_cli_exits_the_process = noClasses()
             .that()
             .resideOutsideOfPackage("holdfast.cli..")
             .should()
@@ -272,7 +273,7 @@ final class ArchitectureTest {
             .callMethod(Runtime.class, "halt", int.class);
 
     @ArchTest
-    static final ArchRule the_engine_knows_no_checks = noClasses()
+    static final ArchRule engine_does_not_depend_on_checks = noClasses()
             .that()
             .resideOutsideOfPackages("holdfast.checks..", "holdfast.cli..", "holdfast.lab..")
             .should()
@@ -301,7 +302,7 @@ final class ArchitectureTest {
     }
 
     @ArchTest
-    static void the_list_of_packages_in_the_docs_is_whole(JavaClasses all) throws IOException {
+    static void docs_list_every_package(JavaClasses all) throws IOException {
         String page = Files.readString(Path.of("../docs/architecture.md"));
         String list = page.substring(page.indexOf("## Packages"), page.indexOf("## Scan"));
         assertThat(list.lines()
@@ -316,7 +317,7 @@ final class ArchitectureTest {
     }
 
     @ArchTest
-    static void the_catalogue_holds_every_check_once_in_the_order_of_their_ids(JavaClasses all) {
+    static void catalog_lists_every_check_once_sorted_by_id(JavaClasses all) {
         assertThat(Catalogue.ALL)
                 .extracting(check -> check.getClass().getName())
                 .containsExactlyInAnyOrderElementsOf(all.stream()
@@ -327,14 +328,14 @@ final class ArchitectureTest {
     }
 
     @ArchTest
-    static void every_check_has_a_page_that_says_why_and_when_not(JavaClasses all) {
+    static void every_check_has_page_with_required_sections(JavaClasses all) {
         assertThat(Catalogue.ALL)
                 .allSatisfy(check -> assertThat(Pages.text(check))
                         .contains("# " + check.info().title(), "## Why", "## When not", "## References"));
     }
 
     @ArchTest
-    static void every_check_is_described_in_full(JavaClasses all) {
+    static void every_check_has_valid_id_title_and_references(JavaClasses all) {
         assertThat(Catalogue.ALL).allSatisfy(check -> {
             assertThat(check.id()).matches("[a-z]+\\.[a-z]+(-[a-z]+)*");
             assertThat(check.info().title()).isNotBlank().doesNotEndWith(".").doesNotStartWithIgnoringCase("ensure");

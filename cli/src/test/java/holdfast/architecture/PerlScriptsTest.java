@@ -75,9 +75,9 @@ final class PerlScriptsTest {
         return script.toString().replaceFirst(".*/src/main/java/holdfast/", "");
     }
 
-    /** Writes the script behind the shared code, as a node receives it. Messages name the script's own file and line. */
+    /** Writes the script after the shared code, as a node receives it. Messages name the script's own file and line. */
     private String assembled(Path script) throws IOException {
-        // One that goes on where another ends is sent behind it.
+        // keys.pl continues effective.pl, so it is sent after it.
         String before = script.endsWith("sshd/keys.pl") ? read(script.resolveSibling("effective.pl")) : "";
         String text = read(COMMON) + read(FILES) + before + "#line 1 \"" + script + "\"\n" + read(script);
         return Files.writeString(directory.resolve("assembled"), text).toString();
@@ -145,7 +145,7 @@ final class PerlScriptsTest {
         Path script = Files.writeString(directory.resolve("good.pl"), """
                 sub first_word { my ($text) = @_; return $text =~ /^(\\S+)/ ? $1 : die "empty file\\n" }
                 contents("hostname", "/etc/hostname", \\&first_word);
-                told("kernel", "uname", "-r");
+                command_section("kernel", "uname", "-r");
                 """);
 
         assertThat(violations(script)).isEmpty();

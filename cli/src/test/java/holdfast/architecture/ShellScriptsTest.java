@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** shellcheck has no warning for what runs on nodes, and for what builds, packs and starts the program. */
+/** Runs shellcheck on the node scripts and on the scripts that build, package and launch the program. */
 @Tag("shellcheck")
 final class ShellScriptsTest {
 
     @TempDir
     private Path directory;
 
-    /** As it lands on a node. */
+    /** The backup script as it is installed on a node. */
     private static String copy() {
         return TemplatesIndex.load(Optional.empty())
                 .render(

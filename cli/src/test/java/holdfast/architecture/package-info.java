@@ -1,4 +1,4 @@
-/** The rules of the house, over every module. */
+/** Architecture and lint rules for all modules. */
 @NullMarked
 package holdfast.architecture;
 

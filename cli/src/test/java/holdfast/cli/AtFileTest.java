@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.ParseResult;
 
-/** A word that begins with {@code @} reaches the option that it was written for. */
+/** An argument that starts with {@code @} is passed to its option unexpanded. */
 final class AtFileTest {
 
     @TempDir
@@ -39,7 +39,7 @@ final class AtFileTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"pve2\npve4\n", "pve2\r\npve4", "# those that failed\n\npve2  # twice\n  pve4\n\n", "pve2:pve4"})
-    void aLimitFileNamesTheHosts(String text) throws IOException {
+    void limitFileSelectsHosts(String text) throws IOException {
         Invocation run = list("-l", "@" + file("fix.retry", text));
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.out()).contains("pve2", "pve4").doesNotContain("pve1", "pve3");
@@ -47,7 +47,7 @@ final class AtFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", "# nobody\n"})
-    void aLimitFileWithoutAHostIsRefused(String text) throws IOException {
+    void limitFileWithoutHostsIsRejected(String text) throws IOException {
         Path empty = file("empty.retry", text);
         Invocation run = list("-l", "@" + empty);
         assertThat(run.code()).isEqualTo(2);
@@ -56,14 +56,14 @@ final class AtFileTest {
     }
 
     @Test
-    void extraVariablesComeFromAFile() throws IOException {
+    void extraVariablesAreReadFromFile() throws IOException {
         Invocation run = list("-e", "@" + file("vars.yml", "ansible_user: ops\nansible_port: 2222\n"), "-l", "pve1");
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.out()).contains("ops@pve1:2222");
     }
 
     @Test
-    void aScheduleReadsTheLimitFileAnewEachTime() throws IOException {
+    void scheduledScanRereadsLimitFile() throws IOException {
         Path critical = file("critical.txt", "pve2\n");
         Invocation run = Invocation.of(
                 "schedule", "print", "--program", "/bin/true", "--", "-i", fleet.toString(), "-l", "@" + critical);
@@ -72,7 +72,7 @@ final class AtFileTest {
     }
 
     @Test
-    void aGroupOfUsersIsNoFile() throws IOException {
+    void userGroupIsNotReadAsFile() throws IOException {
         String group = "@" + file("ops", "nobody@pve\n");
         String[] words = {"access", "matrix", "--subject", group};
         ParseResult matrix = Main.line(Environment.ofProcess(), words)

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every mistake is one clear message with exit code 2, and nobody is contacted. */
+/** Invalid input produces one clear message and exit code 2, and no node is contacted. */
 final class BadInputTest {
 
     @TempDir
@@ -71,22 +71,22 @@ final class BadInputTest {
         assertThat(run.code()).as(run.err()).isEqualTo(2);
         assertThat(run.out()).isEmpty();
         assertThat(run.err().lines().filter(line -> !line.startsWith(" ")))
-                .as("one message, and perhaps where to go on; between them the option's help")
+                .as("one message and an optional hint, with the option's help between them")
                 .hasSizeLessThanOrEqualTo(2);
         assertThat(run.err()).doesNotContain("Exception", "bug", "\tat ");
         assertThat(door.accept()).as("a connection to the node").isNull();
     }
 
-    /** ssh's -i and -F are in everybody's fingers. */
+    /** Users habitually type -i and -F as they would for ssh. */
     @Test
-    void anotherKindOfFileThanAnInventoryIsNamed() throws IOException {
-        refused("\n# mine\nHost pve1\n  User root\n", "is a configuration of ssh", "-f", "1");
+    void sshFileGivenAsInventoryIsRecognized() throws IOException {
+        refused("\n# mine\nHost pve1\n  User root\n", "is an SSH configuration file", "-f", "1");
         refused("-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl\n", "--private-key", "-f", "1");
     }
 
-    /** The other tests prove something only if a right line would knock. */
+    /** The other tests are meaningful only if a valid command line does connect. */
     @Test
-    void withoutAMistakeTheNodeIsContacted() throws IOException {
+    void validInputContactsNode() throws IOException {
         Invocation run = Invocation.of(
                 "scan", "-i", file("hosts.yml", good()).toString(), "--timeout", "1", "--checks", "time.skew");
         assertThat(run.code()).isEqualTo(3);
@@ -94,30 +94,30 @@ final class BadInputTest {
     }
 
     @Test
-    void aPatternThatNobodyAnswersTo() throws IOException {
+    void unmatchedHostPatternIsRejected() throws IOException {
         refused(good(), "nosuchhost", "-l", "nosuchhost");
     }
 
     @Test
-    void aSelectionWithoutAnybody() throws IOException {
+    void emptySelectionIsRejected() throws IOException {
         refused(good(), "no host", "-l", "all:!pve1");
         refused("all:\n  hosts: {}\n", "the inventory is empty");
     }
 
     @Test
-    void aHostThatIsWrittenTwice() throws IOException {
+    void duplicateHostIsReported() throws IOException {
         String twice = good() + "    pve1: {}\n";
-        refused(twice, "the key \"pve1\" is listed twice: first on line 3", "--strict");
+        refused(twice, "duplicate key \"pve1\": first defined on line 3", "--strict");
 
         Invocation run = Invocation.of("scan", "-i", file("hosts.yml", twice).toString(), "--checks", "time.skew");
 
-        assertThat(run.out().replaceAll("\\s+", " ")).contains("hosts.yml:4:5: the key \"pve1\" is listed twice");
+        assertThat(run.out().replaceAll("\\s+", " ")).contains("hosts.yml:4:5: duplicate key \"pve1\"");
         assertThat(run.code()).isEqualTo(3);
         assertThat(door.accept()).as("a connection to the node").isNull();
     }
 
     @Test
-    void aGroupThatContainsItself() throws IOException {
+    void cyclicGroupIsRejected() throws IOException {
         refused("""
                 all:
                   hosts: { pve1: {} }
@@ -128,7 +128,7 @@ final class BadInputTest {
     }
 
     @Test
-    void aBombOfAliases() throws IOException {
+    void yamlAliasBombIsRejected() throws IOException {
         StringBuilder bomb = new StringBuilder("a: &a [x,x,x,x,x,x,x,x,x,x]\n");
         for (char name = 'b'; name < 'k'; name++) {
             bomb.append("%1$s: &%1$s [%2$s]\n"
@@ -138,32 +138,32 @@ final class BadInputTest {
     }
 
     @Test
-    void aTabThatIndents() throws IOException {
+    void tabIndentationIsRejected() throws IOException {
         refused("all:\n\thosts:\n\t\tpve1: {}\n", "tab");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"\"127.0.0.1\\nroot\"", "\"$(id)\"", "\"`id`\"", "\"-oProxyCommand=id\"", "\"a b\"", "\"a;b\""})
-    void anAddressThatIsNone(String value) throws IOException {
+    void invalidAddressIsRejected(String value) throws IOException {
         refused("all:\n  hosts:\n    pve1: { ansible_host: %s }\n".formatted(value), "ansible_host");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\"root\\nid\"", "\"$(id)\"", "\"-x\""})
-    void aUserThatIsNone(String value) throws IOException {
+    void invalidUserIsRejected(String value) throws IOException {
         refused("all:\n  hosts:\n    pve1: { ansible_user: %s }\n".formatted(value), "ansible_user");
     }
 
     @Test
-    void aNetworkWithAShellInIt() throws IOException {
+    void networkWithShellSyntaxIsRejected() throws IOException {
         refused(
                 good().replace(" }\n", ", holdfast: { firewall: { admin_networks: ['$(id)'] } } }\n"),
                 "holdfast.firewall.admin_networks");
     }
 
     @Test
-    void aKeyOfThePolicyThatDoesNotExistIsAnsweredWithTheNearest() throws IOException {
+    void unknownPolicyKeySuggestsClosestMatch() throws IOException {
         refused(good().replace(" }\n", ", holdfast: { sshd: { root_logn: no } } }\n"), "did you mean root_login?");
         refused(
                 good(),
@@ -173,17 +173,17 @@ final class BadInputTest {
     }
 
     @Test
-    void aPrivateKeyThatCannotBeRead() throws IOException {
+    void unreadablePrivateKeyIsRejected() throws IOException {
         refused(
                 good(),
-                "there is no file",
+                "nokey does not exist",
                 "--private-key",
                 directory.resolve("nokey").toString());
-        refused(good(), "cannot be read", "--private-key", directory.toString());
+        refused(good(), "--private-key: cannot read ", "--private-key", directory.toString());
     }
 
     @Test
-    void filesThatDoNotExist() throws IOException {
+    void missingFilesAreRejected() throws IOException {
         refusedLine("nosuch.yml", "scan", "-i", directory.resolve("nosuch.yml").toString());
         refused(
                 good(),
@@ -194,55 +194,55 @@ final class BadInputTest {
     }
 
     @Test
-    void aCheckThatDoesNotExistIsAnsweredWithTheNearest() throws IOException {
-        refused(good(), "there is no check 'sshd.root-logn'", "--checks", "sshd.root-logn");
+    void unknownCheckSuggestsClosestMatch() throws IOException {
+        refused(good(), "unknown check 'sshd.root-logn'", "--checks", "sshd.root-logn");
         refused(good(), "sshd.root-login", "--checks", "sshd.root-logn");
-        refused(good(), "there is no tag 'ssh'", "-t", "ssh");
-        refused(good(), "leave no check", "-t", "sshd", "--skip-tags", "access");
+        refused(good(), "unknown tag 'ssh'", "-t", "ssh");
+        refused(good(), "no checks match this combination", "-t", "sshd", "--skip-tags", "access");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "-1", "1001"})
-    void aNumberOfForksThatIsNone(String forks) throws IOException {
-        refused(good(), "--forks takes 1 to 1000, not '" + forks + "'", "--forks", forks);
+    void forksOutOfRangeAreRejected(String forks) throws IOException {
+        refused(good(), "--forks expects 1 to 1000, not '" + forks + "'", "--forks", forks);
     }
 
     @Test
-    void forksInWords() throws IOException {
-        refused(good(), "--forks takes 1 to 1000, not 'many'", "--forks", "many");
+    void nonNumericForksAreRejected() throws IOException {
+        refused(good(), "--forks expects 1 to 1000, not 'many'", "--forks", "many");
     }
 
     @Test
-    void aReportThatCannotBe() throws IOException {
-        refused(good(), "--report takes FORMAT=FILE", "--report", "scan.json");
+    void invalidReportTargetIsRejected() throws IOException {
+        refused(good(), "--report expects FORMAT=FILE", "--report", "scan.json");
         refused(good(), "not 'xml'", "--report", "xml=scan.xml");
-        refused(good(), "cannot be written", "--report", "json=" + directory.resolve("no/such/scan.json"));
-        refused(good(), "cannot be written", "--report", "json=" + directory);
+        refused(good(), "--report: cannot write to ", "--report", "json=" + directory.resolve("no/such/scan.json"));
+        refused(good(), "--report: cannot write to ", "--report", "json=" + directory);
     }
 
     @Test
-    void whoAsksForHelpGetsItWhateverElseIsThere() {
+    void helpIsShownDespiteInvalidOptions() {
         Invocation help = Invocation.of("scan", "--fail-on", "never", "--frobnicate", "--help");
         assertThat(help.code()).isZero();
         assertThat(help.out()).startsWith("Usage: holdfast scan");
     }
 
     @Test
-    void optionsThatAreNone() throws IOException {
-        refused(good(), "--format takes console, json", "--format", "yaml");
-        refused(good(), "--fail-on takes low, medium, high or critical, not 'never'", "--fail-on", "never");
+    void invalidOptionsAreRejected() throws IOException {
+        refused(good(), "--format expects console, json", "--format", "yaml");
+        refused(good(), "--fail-on expects low, medium, high or critical, not 'never'", "--fail-on", "never");
         refused(good(), "unknown option '--frobnicate'", "--frobnicate");
-        refused(good(), "--timeout takes 1 to 600 seconds", "--timeout", "0");
-        refused(good(), "there is no mode that ignores a changed key", "--host-keys", "no");
+        refused(good(), "--timeout must be 1 to 600 seconds", "--timeout", "0");
+        refused(good(), "a changed host key is always rejected", "--host-keys", "no");
     }
 
     @Test
-    void noInventoryAtAll() throws IOException {
+    void missingInventoryIsRejected() throws IOException {
         refusedLine("no inventory", "scan");
     }
 
     @Test
-    void noCommandAtAllShowsWhatThereIs() {
+    void missingCommandListsCommands() {
         Invocation run = Invocation.of();
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err()).contains("Commands:", "scan ", "missing command");
@@ -250,12 +250,12 @@ final class BadInputTest {
     }
 
     @Test
-    void aPasswordThatNobodyCanBeAskedFor() throws IOException {
+    void passwordPromptWithoutTerminalIsRejected() throws IOException {
         refused(good(), "standard input is not a terminal", "-K");
     }
 
     @Test
-    void everyMistakeIsToldAtOnce() throws IOException {
+    void allErrorsAreReportedTogether() throws IOException {
         Invocation run = Invocation.of("scan", "-i", file("hosts.yml", """
                         all:
                           hosts:
@@ -263,6 +263,6 @@ final class BadInputTest {
                             pve2: { ansible_port: 99999 }
                         """).toString());
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("ansible_host", "ansible_port", "2 mistakes; nothing was contacted");
+        assertThat(run.err()).contains("ansible_host", "ansible_port", "2 errors; no node was contacted");
     }
 }

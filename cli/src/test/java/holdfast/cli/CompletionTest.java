@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the program says can follow, and what bash, zsh and fish make of it when somebody presses the Tab key. */
+/** The program's completion candidates, and Tab completion in bash, zsh and fish. */
 final class CompletionTest {
 
     @TempDir
@@ -31,7 +31,7 @@ final class CompletionTest {
                 directory.resolve("fleet.yml"), "all: { hosts: { pve1: , pve2: , node-x: }, children: { prod: } }\n");
         Files.writeString(directory.resolve("program"), "#!/bin/sh\ntouch ran\necho '{}'\n");
         assertThat(directory.resolve("program").toFile().setExecutable(true)).isTrue();
-        // As a user has it in his PATH.
+        // A launcher like the one on a user's PATH.
         Path program = Files.writeString(directory.resolve("holdfast"), """
                 #!/bin/sh
                 exec '%s' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dholdfast.config=none -Dholdfast.state='%s/state' \\
@@ -74,7 +74,7 @@ final class CompletionTest {
                 "completion f | words fish",
                 "scan --no-such-option= | words",
             })
-    void theWordsThatFit(String typed, String expected) {
+    void matchingCandidatesAreOffered(String typed, String expected) {
         List<String> words = Stream.of(typed.strip().split(" "))
                 .map(word -> word.equals("_") ? "" : word)
                 .toList();
@@ -83,31 +83,31 @@ final class CompletionTest {
     }
 
     @Test
-    void nodesAreThoseOfTheInventoryThatIsNamed() {
+    void hostsComeFromSpecifiedInventory() {
         String fleet = directory.resolve("fleet.yml").toString();
         assertThat(after("scan", "-i", fleet, "-l", "")).contains("pve1", "pve2", "node-x", "prod", "all");
         assertThat(after("quorum", "--inventory=" + fleet, "--without", "pve1,no"))
                 .containsExactly("words", "pve1,node-x");
     }
 
-    /** The shell would run what stands in the word when the line is finished. */
+    /** The shell would execute the embedded command when the line is entered. */
     @Test
-    void aNameThatAShellWouldTakeForMoreIsNotOffered() throws IOException {
+    void nameWithShellSyntaxIsNotOffered() throws IOException {
         Path fleet = Files.writeString(
                 directory.resolve("odd.ini"), "[ok]\npve1\npve1;touch${IFS}ran\npve1$(id)\npve1`id`\npve1&x\npve1|x\n");
         assertThat(after("scan", "-i", fleet.toString(), "-l", "pve")).containsExactly("words", "pve1");
     }
 
-    /** Whoever presses a key has not asked for anything to be run. */
+    /** Pressing Tab must not execute anything. */
     @Test
-    void noProgramIsRunForIt() {
+    void completionDoesNotRunInventoryScript() {
         assertThat(after("scan", "-i", directory.resolve("program").toString(), "-l", ""))
                 .containsExactly("words");
         assertThat(directory.resolve("ran")).doesNotExist();
         assertThat(Path.of("ran")).doesNotExist();
     }
 
-    /** Types into a shell on a terminal, until something stands there. */
+    /** Types into a shell on a terminal and waits for the expected text. */
     private static void typed(
             List<String> shell, Map<String, String> environment, String before, String keys, String shown)
             throws IOException, InterruptedException {
@@ -159,7 +159,7 @@ final class CompletionTest {
 
     @Test
     @Tag("shells")
-    void bash() throws IOException, InterruptedException {
+    void bashCompletes() throws IOException, InterruptedException {
         for (List<String> one : KEYS) {
             typed(
                     List.of("bash", "--norc", "--noprofile", "-i"),
@@ -173,7 +173,7 @@ final class CompletionTest {
     @Test
     @Tag("shells")
     @Tag("exhaustive")
-    void zsh() throws IOException, InterruptedException {
+    void zshCompletes() throws IOException, InterruptedException {
         for (List<String> one : KEYS) {
             typed(
                     List.of("zsh", "-f", "-i"),
@@ -187,7 +187,7 @@ final class CompletionTest {
     @Test
     @Tag("shells")
     @Tag("exhaustive")
-    void fish() throws IOException, InterruptedException {
+    void fishCompletes() throws IOException, InterruptedException {
         for (List<String> one : KEYS) {
             List<String> command = new ArrayList<>(List.of(
                     "fish",

@@ -10,16 +10,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
-/** Whether the commands of a run's advice can be copied: they stand at the end, and a shell understands them. */
+/** Checks that commands in a run's advice can be pasted: each comes last and is valid shell syntax. */
 public final class CopyableAdvice {
 
-    /** A command that a sentence goes on behind. */
+    /** Matches a command in the middle of a sentence. */
     private static final Pattern COMMAND = Pattern.compile(
             "(^|: )(holdfast|systemctl|journalctl|pveum|pvecm|pvesh|pvenode|corosync-[a-z]+|chronyc|apt|ss|ip|rm|cat|sed) [-a-z/]");
 
     private CopyableAdvice() {}
 
-    /** Asserts it of each step of each finding. */
+    /** Checks every advice step of every finding. */
     public static void assertIn(JsonNode run) throws IOException, InterruptedException {
         List<String> steps = new ArrayList<>();
         for (String owners : List.of("nodes", "clusters")) {

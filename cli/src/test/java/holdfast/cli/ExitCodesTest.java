@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** {@code docs/exit-codes.md} is what the verbs' help says; {@code -Dgolden.write=true} writes it anew. */
+/** {@code docs/exit-codes.md} matches the commands' help; {@code -Dgolden.write=true} regenerates it. */
 final class ExitCodesTest {
 
     private static final Path PAGE = Path.of("../docs/exit-codes.md");
@@ -26,7 +26,7 @@ final class ExitCodesTest {
     }
 
     @Test
-    void thePageIsWhatTheVerbsSay() throws IOException {
+    void pageMatchesCommandHelp() throws IOException {
         SortedMap<String, Map<String, String>> all = new TreeMap<>();
         collect(Main.line(Environment.ofProcess()), all);
         StringBuilder page = new StringBuilder("""

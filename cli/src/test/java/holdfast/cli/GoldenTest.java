@@ -28,13 +28,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a person sees, file by file, with the exit code in the file's name; {@code -Dgolden.write=true} rewrites. */
+/**
+ * Compares console output with golden files, whose names contain the exit code; {@code -Dgolden.write=true} regenerates
+ * them.
+ */
 public final class GoldenTest {
 
     private static final Path GOLDEN = Path.of("src/test/resources/golden");
     private static final Instant START = Instant.parse("2026-11-22T00:00:00Z");
 
-    /** How the terminal is. */
+    /** Terminal capabilities and display options. */
     record Look(boolean unicode, boolean colour, boolean verbose, boolean all, int columns) {}
 
     private static final Look PLAIN = new Look(true, false, false, false, 80);
@@ -54,7 +57,7 @@ public final class GoldenTest {
 
     // ------------------------------------------------------------------ real scans
 
-    /** Without what differs from run to run: directories, digests, dates, durations. */
+    /** Masks what differs between runs: directories, digests, dates and durations. */
     private static String settled(String text, PracticeCluster cluster) {
         return text.replace(cluster.directory().toString(), "/practice")
                 .replaceAll("[0-9a-f]{64}", "<sha-256>")
@@ -70,7 +73,7 @@ public final class GoldenTest {
                 "-F",
                 cluster.sshConfig().toString()));
         words.addAll(List.of(more));
-        // So wide that no line breaks where a directory's name decides.
+        // Wide enough that line breaks do not depend on the directory name.
         Invocation scan = Program.of(cluster).runWithColumns(400, words.toArray(String[]::new));
         assertThat(scan.err()).isEmpty();
         compare(name, scan.code(), settled(scan.out(), cluster));
@@ -78,7 +81,7 @@ public final class GoldenTest {
 
     @Test
     @Tag("integration")
-    void aHealthyCluster() throws IOException {
+    void healthyCluster() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             scanned("healthy", cluster);
         }
@@ -86,34 +89,34 @@ public final class GoldenTest {
 
     @Test
     @Tag("integration")
-    void aClusterWithTheFaultsOfTheDemo() throws IOException {
+    void clusterWithDemoFaults() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             scanned("faults", cluster);
         }
     }
 
-    // ------------------------------------------------------------------ runs that were made up
+    // ------------------------------------------------------------------ synthetic runs
 
     static Finding finding(String check, Severity severity, Finding.Status status, String message) {
         boolean failed = status == Finding.Status.FAIL || status == Finding.Status.WAIVED;
         return new Finding(
                 check,
-                "What " + check + " wants",
+                "Title of " + check,
                 severity,
                 status,
                 message,
-                failed ? "the wanted state" : "",
-                failed ? "another state" : "",
-                List.of("evidence of " + check),
-                failed ? List.of("systemctl mend it") : List.of(),
+                failed ? "the expected state" : "",
+                failed ? "a different state" : "",
+                List.of("evidence for " + check),
+                failed ? List.of("systemctl restart example") : List.of(),
                 failed && check.startsWith("sshd")
                         ? Optional.of(
                                 new Finding.RenderedFile("/etc/ssh/sshd_config.d/00-x.conf", "Line one\nLine two\n"))
                         : Optional.empty(),
                 Optional.empty(),
                 status == Finding.Status.WAIVED
-                        ? Optional.of(
-                                new Waiver(check, List.of("*"), "until the move", "ops", LocalDate.parse("2027-01-31")))
+                        ? Optional.of(new Waiver(
+                                check, List.of("*"), "migration pending", "ops", LocalDate.parse("2027-01-31")))
                         : Optional.empty(),
                 false,
                 Fingerprint.of(status, severity, List.of(message)));
@@ -176,14 +179,18 @@ public final class GoldenTest {
                 List.of(
                         node(
                                 "pve1",
-                                finding("firewall.enabled", Severity.HIGH, Finding.Status.PASS, "on"),
-                                finding("sshd.root-login", Severity.CRITICAL, Finding.Status.FAIL, "root may log in"),
-                                finding("time.synchronized", Severity.MEDIUM, Finding.Status.PASS, "follows")),
+                                finding("firewall.enabled", Severity.HIGH, Finding.Status.PASS, "enabled"),
+                                finding("sshd.root-login", Severity.CRITICAL, Finding.Status.FAIL, "root can log in"),
+                                finding("time.synchronized", Severity.MEDIUM, Finding.Status.PASS, "synchronized")),
                         node(
                                 "pve2",
-                                finding("firewall.enabled", Severity.HIGH, Finding.Status.WAIVED, "it is off"),
-                                finding("sshd.root-login", Severity.CRITICAL, Finding.Status.FAIL, "root may log in"),
-                                finding("time.synchronized", Severity.LOW, Finding.Status.FAIL, "no source")),
+                                finding(
+                                        "firewall.enabled",
+                                        Severity.HIGH,
+                                        Finding.Status.WAIVED,
+                                        "the firewall is disabled"),
+                                finding("sshd.root-login", Severity.CRITICAL, Finding.Status.FAIL, "root can log in"),
+                                finding("time.synchronized", Severity.LOW, Finding.Status.FAIL, "no time source")),
                         node(
                                 "a-node-with-a-long-name",
                                 finding(
@@ -196,7 +203,7 @@ public final class GoldenTest {
                                         Severity.CRITICAL,
                                         Finding.Status.UNKNOWN,
                                         "sshd could not be queried: " + "a long reason, ".repeat(12)),
-                                finding("time.synchronized", Severity.MEDIUM, Finding.Status.PASS, "follows")),
+                                finding("time.synchronized", Severity.MEDIUM, Finding.Status.PASS, "synchronized")),
                         down),
                 List.of(
                         new ClusterResult(
@@ -214,49 +221,49 @@ public final class GoldenTest {
                                 List.of(),
                                 List.of()),
                         new ClusterResult(
-                                "mute", Optional.empty(), List.of(), Optional.empty(), List.of(), List.of())));
+                                "remote", Optional.empty(), List.of(), Optional.empty(), List.of(), List.of())));
     }
 
     @Test
-    void oneOfEachKind() {
+    void everyStatus() {
         shown("everything", everything(), PLAIN);
     }
 
     @Test
-    void oneOfEachKindWithEvidence() {
+    void everyStatusWithEvidence() {
         shown("everything-verbose", everything(), new Look(true, false, true, false, 100));
     }
 
     @Test
-    void aTerminalThatKnowsOnlyAscii() {
+    void asciiTerminal() {
         shown("everything-ascii", everything(), new Look(false, false, false, false, 100));
         assertThat(GOLDEN.resolve("everything-ascii.exit3.txt")).content().matches("\\A\\p{ASCII}*\\z");
     }
 
     @Test
-    void aTerminalWithColours() {
+    void colorTerminal() {
         shown("everything-colour", everything(), new Look(true, true, false, false, 100));
     }
 
-    /** What scripts may have looked for on the screen is all there. */
+    /** The table contains everything that scripts may search the output for. */
     @Test
-    void oneOfEachKindInATable() {
+    void everyStatusInTable() {
         shown("everything-all", everything(), new Look(true, false, false, true, 100));
     }
 
     @Test
-    void aNarrowTerminal() {
+    void narrowTerminal() {
         shown("everything-narrow", everything(), new Look(true, false, false, false, 60));
     }
 
     @Test
-    void aWideTerminalShowsTheTitlesToo() {
+    void wideTerminalAlsoShowsTitles() {
         shown("everything-wide", everything(), new Look(true, false, false, true, 160));
     }
 
-    /** More nodes than columns: counts instead of a matrix, and reasons that many nodes share are told once. */
+    /** With more nodes than columns, counts replace the matrix and a shared reason is shown once. */
     @Test
-    void aFleetIsSummarised() {
+    void fleetIsSummarized() {
         shown(
                 "fleet",
                 run(
@@ -268,13 +275,17 @@ public final class GoldenTest {
                                                 "firewall.enabled",
                                                 Severity.HIGH,
                                                 i % 10 == 0 ? Finding.Status.FAIL : Finding.Status.PASS,
-                                                "it is off"),
+                                                "the firewall is disabled"),
                                         finding(
                                                 "sshd.root-login",
                                                 Severity.CRITICAL,
                                                 i > 12 ? Finding.Status.FAIL : Finding.Status.PASS,
-                                                "root may log in"),
-                                        finding("time.synchronized", Severity.MEDIUM, Finding.Status.PASS, "follows")))
+                                                "root can log in"),
+                                        finding(
+                                                "time.synchronized",
+                                                Severity.MEDIUM,
+                                                Finding.Status.PASS,
+                                                "synchronized")))
                                 .toList(),
                         List.of()),
                 new Look(true, false, false, false, 400));

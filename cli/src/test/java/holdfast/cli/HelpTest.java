@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Help is read by somebody in a hurry: whole sentences, examples that work when they are copied, the right spelling. */
+/** Help has complete sentences and examples that can be pasted, and typos get suggestions. */
 final class HelpTest {
 
     static Stream<String> verbs() {
@@ -45,7 +45,7 @@ final class HelpTest {
         return line.getCommandSpec();
     }
 
-    /** The words of the holdfast commands in a line, as a shell understands them; nothing else in it is run. */
+    /** Returns the arguments of the holdfast commands in a line, as a shell parses them. Nothing else is executed. */
     private static List<String> words(Path directory, String line) throws IOException, InterruptedException {
         Path out = directory.resolve("words");
         Files.deleteIfExists(out);
@@ -66,7 +66,7 @@ final class HelpTest {
 
     @ParameterizedTest
     @MethodSource("verbs")
-    void eachVerbHasTwoExamplesThatCanBeCopied(String verb, @TempDir Path directory)
+    void everyCommandHasTwoValidExamples(String verb, @TempDir Path directory)
             throws IOException, InterruptedException {
         CommandSpec spec = find(verb);
         String examples = String.join("\n", spec.usageMessage().footer()).replace("%%", "%");
@@ -88,28 +88,28 @@ final class HelpTest {
         assertThat(count).as(examples).isGreaterThanOrEqualTo(2);
     }
 
-    /** Where a verb is one of a list only the first paragraph of its description is shown. */
+    /** A command list shows only the first paragraph of each description. */
     @ParameterizedTest
     @MethodSource("verbs")
-    void aListOfVerbsHasWholeSentences(String verb) {
+    void commandSummaryIsCompleteSentence(String verb) {
         assertThat(find(verb).usageMessage().description()[0])
                 .matches("[A-Z].*[.?]")
                 .hasSizeLessThan(120);
     }
 
     @Test
-    void helpIsAsWideAsTheTerminalAndBreaksNoExample() {
+    void helpFitsTerminalAndKeepsExamplesOnOneLine() {
         String help = Invocation.of("token", "create", "--help").out();
         assertThat(help)
                 .startsWith("Usage: holdfast token create [OPTIONS] USER@REALM!NAME")
-                .contains("\nHow to log in:\n", "\nWhich nodes, and what is right for them:\n");
+                .contains("\nConnection:\n", "\nInventory and policy:\n");
         String example = "  holdfast inventory discover ops@192.0.2.11 -b -o lab.yml";
         assertThat(Invocation.of("inventory", "discover", "--help").out().lines())
                 .anyMatch(line -> line.startsWith(example));
     }
 
     @Test
-    void helpIsAVerbToo() {
+    void helpCommandMatchesHelpOption() {
         assertThat(Invocation.of("help", "scan").out())
                 .isEqualTo(Invocation.of("scan", "--help").out());
         assertThat(Invocation.of("help").out())
@@ -121,9 +121,9 @@ final class HelpTest {
             delimiter = '|',
             value = {
                 "scan --polciy x | did you mean --policy? | --policy=FILE",
-                "scan -f x | --forks takes 1 to 1000, not 'x' | -f, --forks=N",
+                "scan -f x | --forks expects 1 to 1000, not 'x' | -f, --forks=N",
                 "scan -f | Missing required parameter for option '--forks' | -f, --forks=N",
-                "scan --ask-vault-pass | --vault-password-file FILE | scan --help",
+                "scan --ask-vault-pass | use --vault-password-file with a file | scan --help",
                 "scan --list-hosts | 'holdfast inventory list' | scan --help",
                 "scan -J jump | ProxyJump | scan --help",
                 "fix --auto-approve | --yes | fix --help",
@@ -134,7 +134,7 @@ final class HelpTest {
                 "token lst | did you mean 'holdfast token list'? | token --help",
                 "checks a b | unexpected argument 'b' | checks --help",
             })
-    void aMistakeIsToldWithWhatIsRight(String typed, String told, String entry) {
+    void usageErrorSuggestsCorrection(String typed, String told, String entry) {
         Invocation run = Invocation.of(typed.strip().split(" "));
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err()).contains(told.strip(), entry.strip());

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** From one member to an inventory, a policy and a baseline. */
+/** {@code holdfast init} creates an inventory, a policy and a baseline from one cluster member. */
 @Tag("integration")
 class InitTest extends OwnState {
 
@@ -38,7 +38,7 @@ class InitTest extends OwnState {
             Invocation made =
                     init(cluster, "--yes", "--break-glass", "ops", "--admin-network", "192.0.2.0/24,2001:db8::/64");
             assertThat(made.err()).isEmpty();
-            // What fails is the fleet's business; that there is a baseline is this one's.
+            // init succeeds once the baseline exists, even if checks fail.
             assertThat(made.code()).isZero();
             Path inventory = directory.resolve("fleet/fleet.yml");
             Path policy = directory.resolve("fleet/policy.yml");
@@ -46,48 +46,47 @@ class InitTest extends OwnState {
             assertThat(Files.readString(policy)).contains("break_glass: [ops]", "2001:db8::/64");
             List<String> next = made.out()
                     .lines()
-                    .dropWhile(line -> !line.startsWith("next, what would"))
+                    .dropWhile(line -> !line.startsWith("next: preview the fixes"))
                     .skip(1)
                     .map(line -> line.strip().replaceFirst("^\\S+ ", ""))
                     .toList();
             assertThat(next).hasSize(3);
-            // They work as they are printed.
+            // The suggested commands work as printed.
             Invocation since = program().run(next.get(1).split(" "));
-            assertThat(since.out()).contains("since the approved run").contains("nothing has changed");
+            assertThat(since.out()).contains("since the approved run").contains(": no changes");
             assertThat(since.code()).isZero();
             assertThat(program().run(next.get(0).split(" ")).code()).isLessThan(2);
         }
     }
 
     @Test
-    void whatIsThereIsNotReplaced() throws IOException {
+    void existingFileIsNotOverwritten() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             Path policy = Files.createDirectories(directory.resolve("fleet")).resolve("policy.yml");
             Files.writeString(policy, "profile: enhanced\n");
             Invocation refused = init(cluster, "--yes");
             assertThat(refused.code()).isEqualTo(2);
-            assertThat(refused.err()).contains("policy.yml exists");
+            assertThat(refused.err()).contains("policy.yml already exists");
             assertThat(Files.readString(policy)).isEqualTo("profile: enhanced\n");
             assertThat(cluster.node(1).commands()).isEmpty();
         }
     }
 
     @Test
-    void mistakesAreToldBeforeAnythingIsContactedOrWritten() throws IOException {
+    void invalidInputIsRejectedBeforeConnectingOrWriting() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             assertThat(init(cluster, "--yes", "--profile", "basline").err()).contains("baseline or enhanced");
             assertThat(init(cluster, "--yes", "--admin-network", "192.0.2.0/33").err())
                     .contains("192.0.2.0/33");
-            assertThat(init(cluster, "--yes", "--break-glass", "a b").err()).contains("not a user name");
-            assertThat(program().run("init", "--yes").err()).contains("name a member");
+            assertThat(init(cluster, "--yes", "--break-glass", "a b").err()).contains("not a valid user name");
+            assertThat(program().run("init", "--yes").err()).contains("specify a cluster member");
             assertThat(directory.resolve("fleet")).doesNotExist();
             assertThat(cluster.node(1).commands()).isEmpty();
         }
     }
 
-    /** Every answer makes a policy that holdfast reads. */
     @Test
-    void thePolicyIsOneThatCanBeRead() throws IOException {
+    void generatedPolicyIsValidForEveryProfile() throws IOException {
         for (String profile : List.of("baseline", "enhanced")) {
             Path file = Files.writeString(
                     directory.resolve(profile + ".yml"),

@@ -6,12 +6,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * One run of the program inside the test, as a user would start it.
+ * The result of running the program in the test's JVM.
  *
  * @param code the exit code
- * @param out what went to standard output
- * @param err what went to standard error
- * @param program what ran it
+ * @param out standard output
+ * @param err standard error
+ * @param program the program that was run
  */
 public record Invocation(int code, String out, String err, Program program) {
 

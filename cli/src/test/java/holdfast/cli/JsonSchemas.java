@@ -17,7 +17,7 @@ public final class JsonSchemas {
 
     private JsonSchemas() {}
 
-    /** The schema at a place on the class path. */
+    /** Loads a schema from the class path. */
     public static Schema at(String resource) {
         try (InputStream in = Objects.requireNonNull(JsonSchemas.class.getResourceAsStream(resource), resource)) {
             return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
@@ -27,7 +27,7 @@ public final class JsonSchemas {
         }
     }
 
-    /** What is wrong with a document; nothing when it is as its schema wants it. */
+    /** Returns the document's schema violations. */
     public static List<String> errors(String resource, String document) {
         return at(resource).validate(document, InputFormat.JSON).stream()
                 .map(Error::toString)

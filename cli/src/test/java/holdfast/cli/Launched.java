@@ -10,18 +10,22 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The program after a run as a process of its own, and as an ordinary user.
+ * The result of running the program in a separate process, as an unprivileged user.
  *
- * @param said on both outputs
+ * @param said standard output and standard error
  */
 public record Launched(int code, String said) {
 
-    /** Starts it in a directory, by a shell that has run {@code before}. */
+    /** Starts the program in a directory, from a shell that first runs {@code before}. */
     public static Launched in(Path directory, String before, String... words) throws IOException, InterruptedException {
         return in(List.of(), directory, before, words);
     }
 
-    /** @param wrapper a command that still runs with the test's privileges, and starts the rest */
+    /**
+     * Starts the program through a wrapper.
+     *
+     * @param wrapper a command that runs with the test's privileges and starts the rest
+     */
     static Launched in(List<String> wrapper, Path directory, String before, String... words)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(wrapper);

@@ -15,21 +15,21 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What only a process of its own has: a directory that it was started in, and an end. */
+/** Behavior that requires a separate process: the working directory and process exit. */
 @Tag("integration")
 final class LaunchedTest extends OwnState {
 
-    /** Starts the program in the test's directory, by a shell that has run {@code before}. */
+    /** Starts the program in the test's directory, from a shell that first runs {@code before}. */
     private Launched launch(String before, String... words) throws IOException, InterruptedException {
         return Launched.in(directory, before, words);
     }
 
-    /** The client's files of a practice cluster, to be named relative to the test's directory. */
+    /** Copies a simulated cluster's client files to the test's directory, so that relative paths can be used. */
     private void lay(PracticeCluster cluster) throws IOException {
         OrdinaryUser.give(cluster.directory());
         Files.copy(cluster.inventory(), directory.resolve("fleet.yml"));
         Files.writeString(
-                directory.resolve("ways"),
+                directory.resolve("ssh_config"),
                 Files.readString(cluster.sshConfig()).replaceFirst("(?m)^ *IdentityFile .*\n", ""));
         Files.copy(cluster.directory().resolve("id_ed25519"), directory.resolve("key"));
         Files.setPosixFilePermissions(
@@ -46,7 +46,7 @@ final class LaunchedTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void whatARunPrintsToUndoItWorksFromAnyDirectory() throws IOException, InterruptedException {
+    void printedUndoCommandWorksFromAnyDirectory() throws IOException, InterruptedException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             lay(cluster);
             cluster.node(1).file("/state/sudo", "ops\n");
@@ -57,7 +57,7 @@ final class LaunchedTest extends OwnState {
                     "-i",
                     "fleet.yml",
                     "-F",
-                    "ways",
+                    "ssh_config",
                     "--private-key",
                     "key",
                     "--policy",
@@ -71,7 +71,7 @@ final class LaunchedTest extends OwnState {
             assertThat(fixed.code()).as(fixed.said()).isZero();
             Map<String, String> after = FixBench.configuration(cluster.node(1));
             assertThat(after).isNotEqualTo(before);
-            // This process was started elsewhere.
+            // This JVM has a different working directory.
             Invocation undone = program().run("undo", toUndo("./holdfast", fixed.said()), "--yes");
             assertThat(undone.code()).as(undone.out() + undone.err()).isZero();
             assertThat(FixBench.configuration(cluster.node(1))).isEqualTo(before);
@@ -105,7 +105,8 @@ final class LaunchedTest extends OwnState {
 
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             lay(cluster);
-            Launched scanned = hardened("scan", "-i", "fleet.yml", "-F", "ways", "--private-key", "key", "-t", "sshd");
+            Launched scanned =
+                    hardened("scan", "-i", "fleet.yml", "-F", "ssh_config", "--private-key", "key", "-t", "sshd");
             assertThat(scanned.code()).as(scanned.said()).isZero();
             assertThat(hardened("history").said()).contains(" scan");
         }
@@ -114,32 +115,32 @@ final class LaunchedTest extends OwnState {
     }
 
     @Test
-    void demoNamesThePackageThatItLacks() throws IOException, InterruptedException {
+    void demoNamesMissingPackage() throws IOException, InterruptedException {
         Launched ended = launch("PATH=/nonexistent; ", "demo");
         assertThat(ended.code()).as(ended.said()).isEqualTo(2);
         assertThat(ended.said()).contains("apt install perl");
     }
 
     @Test
-    void aMistakeIsNoInterruption() throws IOException, InterruptedException {
-        Files.writeString(directory.resolve("ways"), "Host \"pve1\n");
-        Launched ended = launch("", "scan", "-i", "pve1.invalid,", "-F", "ways", "--store", "none");
+    void usageErrorIsNotReportedAsInterruption() throws IOException, InterruptedException {
+        Files.writeString(directory.resolve("ssh_config"), "Host \"pve1\n");
+        Launched ended = launch("", "scan", "-i", "pve1.invalid,", "-F", "ssh_config", "--store", "none");
         assertThat(ended.code()).as(ended.said()).isEqualTo(2);
-        assertThat(ended.said()).contains("ways").doesNotContain("interrupted");
+        assertThat(ended.said()).contains("ssh_config").doesNotContain("interrupted");
     }
 
     @Test
-    void aFixWhoseJournalCannotBeWrittenEndsAtOnce() throws IOException, InterruptedException {
+    void fixAbortsWhenJournalCannotBeWritten() throws IOException, InterruptedException {
         try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
             lay(cluster);
-            // No file may grow beyond two kilobytes: the plan does not fit into the journal.
+            // Files are limited to 2 KB, so the plan does not fit in the journal.
             Launched ended = launch(
                     "ulimit -f 4; ",
                     "fix",
                     "-i",
                     "fleet.yml",
                     "-F",
-                    "ways",
+                    "ssh_config",
                     "--private-key",
                     "key",
                     "-u",

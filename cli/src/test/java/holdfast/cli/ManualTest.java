@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manual pages, as groff reads them. */
+/** Renders the manual pages with groff. */
 @Tag("lintian")
 final class ManualTest {
 
@@ -27,7 +27,7 @@ final class ManualTest {
     }
 
     @Test
-    void groffHasNoWarningAndShowsEachLetter() throws IOException, InterruptedException {
+    void pagesRenderWithoutWarnings() throws IOException, InterruptedException {
         Map<String, String> pages = Manual.pages();
         assertThat(pages).containsKeys("holdfast", "holdfast-scan", "holdfast-token-rotate");
         for (Map.Entry<String, String> page : pages.entrySet()) {
@@ -48,7 +48,7 @@ final class ManualTest {
     }
 
     @Test
-    void whatGroffWouldTakeForItsOwnIsText() {
+    void groffControlCharactersAreEscaped() {
         assertThat(Manual.text(".so /etc/passwd")).isEqualTo("\\&.so /etc/passwd");
         assertThat(Manual.text("a\\nb 'c' ~ ^ \"")).isEqualTo("a\\enb \\(aqc\\(aq \\(ti \\(ha \\(dq");
     }

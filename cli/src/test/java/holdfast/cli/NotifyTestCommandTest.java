@@ -10,15 +10,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code notify test}: whoever will rely on news can see beforehand that they arrive. */
+/** {@code notify test} verifies in advance that notifications are delivered. */
 final class NotifyTestCommandTest {
 
     @TempDir
     Path directory;
 
     @Test
-    void eachWayGetsATestAndIsToldOf() throws IOException {
-        Path file = directory.resolve("told");
+    void everyChannelIsTestedAndReported() throws IOException {
+        Path file = directory.resolve("notifications");
         Invocation run = Invocation.of(
                 "notify",
                 "test",
@@ -28,22 +28,24 @@ final class NotifyTestCommandTest {
                 "command=echo why; exit 5");
         assertThat(run.code()).isEqualTo(3);
         assertThat(run.out())
-                .contains("✓ the --notify command took it", "✗ the --notify command exited with status 5: why");
-        assertThat(Files.readString(file)).contains("this is a test", "\"events\":[]");
+                .contains(
+                        "✓ the --notify command: test notification accepted",
+                        "✗ the --notify command exited with status 5: why");
+        assertThat(Files.readString(file)).contains("holdfast: test notification", "\"events\":[]");
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                " | there is nobody to tell",
+                " | no notification channel is configured",
                 "--notify mail=a@example.com --notify-smtp smtp://ops@mail.example.com | --notify-password",
                 "--notify mail=a@example.com --notify-smtp mail.example.com | smtp://[USER@]HOST[:PORT]",
-                "--notify mail=a@example.com --notify-smtp smtp://ops:hunter2@mail.example.com | takes no password",
-                "--notify mail=a@example.com --notify-smtp smtp://mail.example.com --notify-from x,y | --notify-from takes",
-                "--notify fax=1 | knows the ways command, webhook and mail",
+                "--notify mail=a@example.com --notify-smtp smtp://ops:hunter2@mail.example.com | must not contain a password",
+                "--notify mail=a@example.com --notify-smtp smtp://mail.example.com --notify-from x,y | --notify-from requires a single",
+                "--notify fax=1 | supports the channel types command, webhook and mail",
             })
-    void aMistakeIsToldBeforeAnythingIsSent(String options, String told) {
+    void invalidOptionIsRejectedBeforeSending(String options, String told) {
         Invocation run = Invocation.of(
                 ("notify test " + (options == null ? "" : options)).strip().split(" "));
         assertThat(run.code()).isEqualTo(2);

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Where the tests run as root, the program is started as the user nobody: root passes permission checks that users fail. */
+/**
+ * When the tests run as root, the program is started as the user {@code nobody}, because root bypasses permission
+ * checks.
+ */
 public final class OrdinaryUser {
 
     private static final int NOBODY = 65_534;
@@ -23,12 +26,12 @@ public final class OrdinaryUser {
 
     private OrdinaryUser() {}
 
-    /** The words before a command that give up root. */
+    /** The command prefix that drops root privileges. */
     static List<String> prefix() {
         return ROOT ? List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups") : List.of();
     }
 
-    /** The class path, copied to where that user can read it. */
+    /** The class path, copied to a location that the user can read. */
     static synchronized String classPath() throws IOException, InterruptedException {
         if (!ROOT) {
             return CLASS_PATH;
@@ -64,14 +67,17 @@ public final class OrdinaryUser {
         }
     }
 
-    /** Gives that user a directory and the files directly in it, such as the key and inventory of simulated nodes. */
+    /**
+     * Makes the user the owner of a directory and the files directly in it, such as the key and inventory of simulated
+     * nodes.
+     */
     public static void give(Path directory) throws IOException {
         try (Stream<Path> all = Files.walk(directory, 1)) {
             own(all.filter(path -> path.equals(directory) || Files.isRegularFile(path)), NOBODY);
         }
     }
 
-    /** Gives that user the whole temporary directory that a path is in, or takes it back. */
+    /** Makes the user, or root again, the owner of the entire temporary directory that contains a path. */
     static void lend(Path inside, boolean lent) throws IOException {
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
         if (!inside.startsWith(temporary)) {

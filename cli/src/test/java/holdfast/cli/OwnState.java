@@ -3,7 +3,7 @@ package holdfast.cli;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests with a directory of their own. */
+/** Base class for tests that need a separate state directory. */
 public abstract class OwnState {
 
     @TempDir

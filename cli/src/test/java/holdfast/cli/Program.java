@@ -28,7 +28,7 @@ public record Program(Path state, Function<Supplier<Connector>, Connector> conne
         return new Program(state, Supplier::get, Clock.systemUTC());
     }
 
-    /** With a state directory that lasts as long as the cluster. */
+    /** With a state directory that exists as long as the cluster does. */
     public static Program of(PracticeCluster cluster) {
         return in(cluster.directory().resolve("controller-state"));
     }

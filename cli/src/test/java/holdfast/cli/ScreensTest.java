@@ -29,9 +29,9 @@ final class ScreensTest {
                         "certificate.expiry",
                         Severity.HIGH,
                         Status.FAIL,
-                        "pve-ssl.pem expires in %d days, on 2026-12-%02d, and pveupdate has not renewed it"
+                        "pve-ssl.pem expires in %d days, on 2026-12-%02d: pveupdate should have renewed it"
                                 .formatted(i % 13, 1 + i % 13))
-                : GoldenTest.finding("certificate.expiry", Severity.HIGH, Status.PASS, "far away");
+                : GoldenTest.finding("certificate.expiry", Severity.HIGH, Status.PASS, "valid");
     }
 
     private static NodeResult node(int i) {
@@ -43,7 +43,7 @@ final class ScreensTest {
                     NodeResult.State.UNREACHABLE,
                     Optional.of(new NodeResult.Trouble(
                             Phase.CONNECT,
-                            "the key of pve%03d is not known: log in once with ssh root@pve%03d".formatted(i, i))),
+                            "unknown host key for pve%03d: log in once with ssh root@pve%03d".formatted(i, i))),
                     Optional.empty(),
                     5000,
                     List.of(),
@@ -61,13 +61,13 @@ final class ScreensTest {
                         "pveproxy.listening",
                         Severity.HIGH,
                         i % 90 == 2 ? Status.UNKNOWN : Status.PASS,
-                        "curl did not answer in time: the node was busy"),
+                        "curl timed out: the node was busy"),
                 GoldenTest.finding(
                         "sshd.root-login",
                         Severity.CRITICAL,
                         i % 2 == 0 ? Status.FAIL : Status.PASS,
-                        "root can log in with a password from anywhere: PermitRootLogin yes, /etc/ssh/sshd_config:2"),
-                GoldenTest.finding("time.synchronized", Severity.MEDIUM, Status.PASS, "follows"));
+                        "root can log in with a password from any address: PermitRootLogin yes is set in /etc/ssh/sshd_config:2"),
+                GoldenTest.finding("time.synchronized", Severity.MEDIUM, Status.PASS, "synchronized"));
     }
 
     private static Run run(int nodes) {
@@ -90,18 +90,18 @@ final class ScreensTest {
 
     @ParameterizedTest
     @CsvSource({"1, 80", "1, 120", "3, 80", "3, 120", "300, 80", "300, 120"})
-    void theFirstScreen(int nodes, int columns) {
+    void firstScreenFitsTerminal(int nodes, int columns) {
         String name = "screen-%d-%d".formatted(nodes, columns);
         String text = GoldenTest.shown(name, run(nodes), new Look(true, false, false, false, columns));
         assertThat(text.lines().filter(line -> line.length() > columns))
-                .as("only what is there to be copied may be wider")
+                .as("only commands to be pasted may be wider")
                 .isEmpty();
         assertThat(text.lines().count()).isLessThan(60);
     }
 
     @ParameterizedTest
     @CsvSource("3, 80")
-    void theFirstScreenWithColours(int nodes, int columns) {
+    void firstScreenWithColors(int nodes, int columns) {
         GoldenTest.shown(
                 "screen-%d-%d-colour".formatted(nodes, columns),
                 run(nodes),

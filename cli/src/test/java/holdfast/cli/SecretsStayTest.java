@@ -28,15 +28,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * No secret of a node leaves it, whatever holdfast is asked: not over the connection, not into what it prints, its
- * reports, its journals. And a secret that it makes itself is in three places only: the answer that brings it, the
- * scripts that prove it, and the sink.
+ * No command leaks a node's secrets over the connection or into output, reports or journals. A secret that holdfast
+ * creates appears in three places only: the response that returns it, the scripts that verify it, and the sink.
  */
 @Tag("integration")
 @Tag("exhaustive")
 final class SecretsStayTest {
 
-    /** Where Proxmox VE keeps secrets, beside those of {@link LargeAccess}. */
+    /** Where Proxmox VE stores secrets, in addition to those of {@link LargeAccess}. */
     private static final Map<String, String> PLANTED = Map.ofEntries(
             Map.entry("/etc/pve/priv/storage/backup.pw", "%s\n"),
             Map.entry("/etc/pve/priv/storage/share.pw", "password=%s\n"),
@@ -54,7 +53,7 @@ final class SecretsStayTest {
             Map.entry(
                     "/home/ops/.ssh/authorized_keys",
                     "environment=\"KEY=%s\" ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIIkS9m7vS1z6XH2pJr8WQeF2mMpf3QyqTGSeGZ7bkJ01 ops\n"),
-            // Somebody types his password where his name is asked for.
+            // A user typed a password into the user name field.
             Map.entry("/state/journal", """
                     1795390000.1 pve1 pvedaemon[1]: authentication failure; rhost=::ffff:192.0.2.9 user=%1$s@pam msg=no such user ('%1$s@pam')
                     1795390001.1 pve1 sshd[7]: Failed password for invalid user %1$s from 192.0.2.9 port 5 ssh2
@@ -81,7 +80,7 @@ final class SecretsStayTest {
         cluster = TokenNodes.start(3).share(LargeAccess.at(Instant.now(), 8).files());
         PLANTED.forEach((path, text) -> cluster.share(path, text.formatted(LargeAccess.SECRET)));
         for (PracticeNode node : cluster.nodes()) {
-            // Very old seeds of second factors, a line that nobody knows, and a field too many.
+            // Legacy second-factor seeds, an unknown line, and an extra field.
             node.file("/etc/pve/user.cfg", node.read("/etc/pve/user.cfg") + """
                                     user:olaf.oldkeys@pve:1:0:::::%1$s-keys:
                                     user:otto.overlong@pve:1:0:::::x:%1$s-field:
@@ -136,7 +135,7 @@ final class SecretsStayTest {
     }
 
     @Test
-    void whatSshdAndOpensslTellOfThemselvesComesWithoutItsSecrets() {
+    void sshdAndOpensslOutputIsRedacted() {
         PracticeNode node = cluster.node(1)
                 .file(
                         "/etc/ssh/sshd_config",
@@ -190,7 +189,7 @@ final class SecretsStayTest {
         }
     }
 
-    /** Makes tokens, uses them, and lets some of it fail; the secrets that came to be. */
+    /** Creates and uses tokens, with some failures, and returns the secrets that were created. */
     private List<String> everythingThatChanges() throws IOException {
         List<String> secrets = new ArrayList<>();
         String[] made = TokenNodes.create(ID, "--secret-file", file("sink-1"));
@@ -209,7 +208,7 @@ final class SecretsStayTest {
                 run("token", "diagnose", ID, "--secret-from", file(sink), "--format", format);
             }
         }
-        // One that does not arrive: the command keeps it, and then fails.
+        // A failed delivery: the command saves the secret and then fails.
         assertThat(run(
                                 "token",
                                 "rotate",
@@ -227,7 +226,7 @@ final class SecretsStayTest {
         assertThat(run("token", "revoke", ID + "-r2", "--yes", "--watch", "3s").code())
                 .isZero();
         assertThat(run("token", "drill").code()).isZero();
-        // The drill keeps its secret to itself: it is in the node's answer alone.
+        // The drill does not output its secret, so it appears only in the node's response.
         cluster.nodes().stream()
                 .flatMap(node -> node.exchanges().stream())
                 .filter(SecretsStayTest::makes)
@@ -263,10 +262,10 @@ final class SecretsStayTest {
     }
 
     @Test
-    void noSecretLeavesItsPlace() throws IOException {
+    void noCommandLeaksSecrets() throws IOException {
         everythingThatReads();
         List<String> made = everythingThatChanges();
-        // The looks below look at something.
+        // Ensures that the assertions below are not vacuous.
         assertThat(made).hasSizeGreaterThanOrEqualTo(5).allMatch(secret -> secret.matches("[0-9a-f-]{36}"));
         assertThat(cluster.nodes()).allSatisfy(node -> {
             assertThat(node.read("/etc/pve/priv/token.cfg")).contains(LargeAccess.SECRET);
@@ -294,7 +293,7 @@ final class SecretsStayTest {
         });
     }
 
-    /** Journals, reports, lists: every file but the sinks. */
+    /** Checks journals, reports and lists: every file except the sinks. */
     private void written(List<String> secrets) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.walk(directory)) {
@@ -311,7 +310,7 @@ final class SecretsStayTest {
         }
     }
 
-    /** On the node a token's secret is where Proxmox VE keeps it, and what a fix keeps there is root's alone. */
+    /** On the node, token secrets exist only where Proxmox VE stores them, and only root can read a fix's backups. */
     private static void kept(PracticeNode node, List<String> made) {
         node.snapshot().forEach((path, content) -> {
             if (!path.startsWith("/etc/pve/priv/")) {
@@ -329,7 +328,7 @@ final class SecretsStayTest {
         return text.lines().filter(line -> line.contains(secret)).toList();
     }
 
-    /** What went over the connections. */
+    /** Checks everything that was sent over the connections. */
     private static void sent(PracticeNode node, List<String> made) {
         for (Exchange exchange : node.exchanges()) {
             for (String text : List.of(exchange.line(), exchange.input(), exchange.printed())) {
@@ -344,7 +343,7 @@ final class SecretsStayTest {
                             .isEmpty();
                 }
                 if (exchange.input().contains(secret)) {
-                    // In a shell's own variable, which its own printf puts on the way to openssl's standard input.
+                    // The secret is in a shell variable, which the built-in printf pipes to openssl.
                     assertThat(lines(exchange.input(), secret))
                             .singleElement()
                             .asString()

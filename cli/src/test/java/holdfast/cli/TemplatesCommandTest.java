@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code holdfast templates} says. */
+/** The output of {@code holdfast templates}. */
 final class TemplatesCommandTest {
 
     @TempDir
@@ -28,13 +28,13 @@ final class TemplatesCommandTest {
     }
 
     @Test
-    void allAreListedWithTheirVariables() {
+    void templatesAreListedWithVariables() {
         golden("templates", "templates");
     }
 
-    /** What is shown can be saved and used. */
+    /** The output can be saved and used as an override. */
     @Test
-    void oneIsShownWithItsVariables() throws IOException {
+    void templateIsShownWithVariables() throws IOException {
         Invocation shown = golden("templates-one", "templates", "sshd/root-login.conf");
         write("sshd/root-login.conf.ftl", shown.out());
         assertThat(Invocation.of("templates", "--templates", own.toString()).code())
@@ -42,14 +42,14 @@ final class TemplatesCommandTest {
     }
 
     @Test
-    void aReplacedOneIsNamed() throws IOException {
+    void overriddenTemplateIsMarked() throws IOException {
         write("sshd/root-login.conf.ftl", "# ours\nPermitRootLogin ${rootLogin}\n");
         golden("templates-own", "templates", "--templates", own.toString());
         golden("templates-own-one", "templates", "sshd/root-login.conf.ftl", "--templates", own.toString());
     }
 
     @Test
-    void mistakesInTheUsersOwnAreToldTogether() throws IOException {
+    void errorsInCustomTemplatesAreReportedTogether() throws IOException {
         write("sshd/root-login.conf.ftl", "# ours\nPermitRootLogin ${rootlogin}\n<#include \"/etc/passwd\">\n");
         write("sshd/root-logn.conf.ftl", "");
         Invocation told = golden("templates-mistakes", "templates", "--templates", own.toString());
@@ -57,13 +57,13 @@ final class TemplatesCommandTest {
     }
 
     @Test
-    void anUnknownNameIsAUsageErrorWithAHint() {
+    void unknownNameIsUsageErrorWithHint() {
         assertThat(golden("templates-typo", "templates", "sshd/root-logn.conf").code())
                 .isEqualTo(2);
     }
 
     @Test
-    void theHelpHasAnExample() {
+    void helpHasExample() {
         assertThat(Invocation.of("templates", "--help").out()).contains("Examples:", "  holdfast templates sshd/");
     }
 }

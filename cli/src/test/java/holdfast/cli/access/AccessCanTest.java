@@ -36,24 +36,24 @@ final class AccessCanTest {
     }
 
     @Test
-    void theAnswerNamesTheEntriesItFollowsFrom() {
+    void resultNamesDecidingAclEntries() {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
         assertThat(said(cluster, 0, "alice@pve", "Sys.Modify", "/nodes/pve1"))
-                .contains("ALLOWED", "Administrator on / by acl line 16 for @admins");
-        assertThat(said(cluster, 0, "bob@pve", "VM.PowerMgmt", "//vms/100/")).contains("through pool web");
+                .contains("ALLOWED", "Administrator on / (user.cfg line 16, via @admins)");
+        assertThat(said(cluster, 0, "bob@pve", "VM.PowerMgmt", "//vms/100/")).contains("via pool web");
         assertThat(said(cluster, 1, "bob@pve", "VM.PowerMgmt", "/vms/200")).contains("DENIED", "NoAccess");
         assertThat(said(cluster, 1, "carol@pve", "VM.PowerMgmt", "/vms/100")).contains("disabled");
         assertThat(said(cluster, 0, "ci@pve!deploy", "VM.Backup", "/vms/100")).contains("privilege separation");
         assertThat(said(cluster, 1, "ci@pve!deploy", "VM.Backup", "/vms/101")).contains("the token lacks");
         assertThat(said(cluster, 1, "eve@pve", "VM.Audit", "/vms/999"))
-                .contains("there is no user eve@pve", "there is no guest 999");
+                .contains("user eve@pve does not exist", "no such guest: 999");
         assertThat(said(cluster, 1, "alice@pve", "VM.Replicate", "/vms/100"))
                 .as("a privilege of Proxmox VE 9 on 8")
                 .contains("this Proxmox VE version does not support the privilege VM.Replicate");
     }
 
     @Test
-    void aMachineGetsTheSameAnswer() {
+    void jsonOutputHasSameDecision() {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
         JsonNode answer = AccessNodes.json(
                 AccessNodes.access(cluster, "can", "alice@pve", "Sys.Modify", "/", "--format", "json"));
@@ -67,76 +67,79 @@ final class AccessCanTest {
     @Test
     @Tag("integration")
     @Tag("exhaustive")
-    void oneMemberSpeaksForItsCluster() throws IOException {
+    void oneReachableMemberDecidesForCluster() throws IOException {
         try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(3), AccessNodes.USER_CFG)) {
             cluster.node(2).fault(new Fault.HangInAuthentication());
             cluster.node(3).hangClusterFiles();
             assertThat(said(cluster, 0, "alice@pve", "Sys.Modify", "/"))
-                    .contains("ALLOWED", "pve2 could not tell", "pve3 could not tell");
+                    .contains("ALLOWED", "pve2 could not be queried", "pve3 could not be queried");
             cluster.node(1).fault(new Fault.HangInAuthentication());
-            assertThat(said(cluster, 3, "alice@pve", "Sys.Modify", "/")).contains("CANNOT TELL");
+            assertThat(said(cluster, 3, "alice@pve", "Sys.Modify", "/")).contains("UNKNOWN");
         }
     }
 
     @Test
     @Tag("integration")
-    void whereMembersDisagreeNothingIsSure() throws IOException {
+    void disagreeingMembersMakeResultUnknown() throws IOException {
         try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(3), AccessNodes.USER_CFG)) {
             cluster.node(3).file("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
             assertThat(said(cluster, 3, "alice@pve", "Sys.Modify", "/"))
                     .contains(
-                            "CANNOT TELL", "it depends on the member", "pve3 has a different user.cfg than pve1, pve2");
+                            "UNKNOWN",
+                            "the result differs between members",
+                            "pve3 has a different user.cfg than pve1, pve2");
             cluster.node(3).file("/etc/pve/user.cfg", AccessNodes.USER_CFG).file("/etc/pve/domains.cfg", "pve: x\n");
             assertThat(said(cluster, 0, "alice@pve", "Sys.Modify", "/"))
-                    .as("rights do not depend on realms")
-                    .contains("pve3 has another domains.cfg");
+                    .as("permissions do not depend on realms")
+                    .contains("pve3 has a different domains.cfg");
         }
     }
 
     @Test
     @Tag("integration")
-    void everyClusterAndEveryStandaloneNodeAnswersForItself() throws IOException {
+    void clustersAndStandaloneNodesAreEvaluatedSeparately() throws IOException {
         try (PracticeCluster fleet = AccessNodes.with(PracticeCluster.fleet(2, 1, 2), AccessNodes.USER_CFG)) {
             fleet.node(3).file("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
             String answer = said(fleet, 1, "alice@pve", "Sys.Modify", "/");
-            assertThat(answer).contains("practice1", "c2n1", "practice3", "there is no user alice@pve");
+            assertThat(answer).contains("practice1", "c2n1", "practice3", "user alice@pve does not exist");
             assertThat(answer.split("ALLOWED", -1)).hasSize(3);
-            // A node that nobody knows may be a cluster of its own.
+            // A node that no cluster lists may belong to a separate cluster.
             fleet.node(3).fault(new Fault.HangInAuthentication());
             assertThat(said(fleet, 3, "alice@pve", "Sys.Modify", "/"))
-                    .contains("c2n1 does not answer, and no cluster that did knows it");
+                    .contains("c2n1 is unreachable and is not a member of any reachable cluster");
         }
     }
 
-    /** Both sites have a pve2 and neither answers: one of them is a cluster's that nobody has heard of. */
+    /** Both sites have an unreachable pve2, so one of them belongs to an unknown cluster. */
     @Test
     @Tag("integration")
-    void twoSilentNodesAreNotTheSameMember() throws IOException {
+    void twoUnreachableHostsAreNotSameMember() throws IOException {
         try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(2), AccessNodes.USER_CFG)) {
             String one = "    pve2.one.example: { ansible_host: 127.0.0.1, ansible_port: 1 }\n";
             String two = "    pve2.two.example: { ansible_host: 127.0.0.2, ansible_port: 2 }\n";
             String rest = Files.readString(cluster.inventory()).replaceFirst("    pve2: .*\n", "");
             Files.writeString(cluster.inventory(), rest + one);
-            assertThat(said(cluster, 0, "alice@pve", "Sys.Modify", "/")).contains("pve2.one.example could not tell");
+            assertThat(said(cluster, 0, "alice@pve", "Sys.Modify", "/"))
+                    .contains("pve2.one.example could not be queried");
             Files.writeString(cluster.inventory(), rest + one + two);
             assertThat(said(cluster, 3, "alice@pve", "Sys.Modify", "/"))
-                    .contains("pve2.one.example does not answer", "pve2.two.example does not answer");
+                    .contains("pve2.one.example is unreachable", "pve2.two.example is unreachable");
         }
     }
 
     @Test
-    void whatCannotBeAskedIsToldBeforeAnythingIsContacted() {
+    void invalidArgumentsAreRejectedBeforeConnecting() {
         for (List<String> wrong : List.of(
-                List.of("alice", "VM.Audit", "/", "neither a user"),
+                List.of("alice", "VM.Audit", "/", "is not a valid user"),
                 List.of("@admins", "VM.Audit", "/", "is a group"),
                 List.of("alice@pve", "VM.PowerMgt", "/", "did you mean VM.PowerMgmt?"),
                 List.of("alice@pve", "vm.audit", "/", "did you mean VM.Audit?"),
-                List.of("alice@pve", "VM.Audit", "vms/100", "not a path"),
-                List.of("alice@pve", "VM.Audit", "/vm/100", "not a path"),
-                List.of("alice@pve", "VM.Audit", "/vms/web", "not a path"),
-                List.of("alice@pve", "VM.Audit", "/vms/$(id)", "not a path"),
-                List.of("alice@pve", "VM.Audit", "", "not a path"),
-                List.of("a\u001b[2J@", "VM.Audit", "/", "neither a user"))) {
+                List.of("alice@pve", "VM.Audit", "vms/100", "not a valid ACL path"),
+                List.of("alice@pve", "VM.Audit", "/vm/100", "not a valid ACL path"),
+                List.of("alice@pve", "VM.Audit", "/vms/web", "not a valid ACL path"),
+                List.of("alice@pve", "VM.Audit", "/vms/$(id)", "not a valid ACL path"),
+                List.of("alice@pve", "VM.Audit", "", "not a valid ACL path"),
+                List.of("a\u001b[2J@", "VM.Audit", "/", "is not a valid user"))) {
             Invocation said =
                     Invocation.of("access", "can", wrong.get(0), wrong.get(1), wrong.get(2), "-i", "192.0.2.1,");
             assertThat(said.code()).as(wrong + said.err()).isEqualTo(2);
@@ -151,7 +154,7 @@ final class AccessCanTest {
     }
 
     @Test
-    void everyHelpHasAnExample() {
+    void everySubcommandHelpHasExample() {
         for (String verb : List.of("can", "matrix", "export", "diff")) {
             Invocation said = Invocation.of("access", verb, "--help");
             assertThat(said.code()).isZero();

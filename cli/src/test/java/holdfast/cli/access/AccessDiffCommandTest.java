@@ -41,7 +41,7 @@ final class AccessDiffCommandTest {
     }
 
     @Test
-    void adoptingIsOneCommandAndThenNothingDiffers() throws IOException {
+    void exportedListHasNoDifferences() throws IOException {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
         for (String name : List.of("access.yml", "access.json")) {
             Path list = adopt(cluster, name);
@@ -50,11 +50,14 @@ final class AccessDiffCommandTest {
             assertThat(said.out()).contains("cluster recorded", "matches the access list");
         }
         String yaml = Files.readString(files.resolve("access.yml"));
-        GoldenTest.compare("access-export", 0, yaml.replaceAll("found it at \\S+", "found it at <time>."));
+        GoldenTest.compare(
+                "access-export",
+                0,
+                yaml.replaceAll("holdfast access export at \\S+", "holdfast access export at <time>."));
     }
 
     @Test
-    void everyDifferenceIsCalledByItsName() {
+    void everyDifferenceIsReported() {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
         Path list = adopt(cluster, "access.yml");
         AccessNodes.with(
@@ -76,7 +79,7 @@ final class AccessDiffCommandTest {
     }
 
     @Test
-    void theListMayStandInAFileOfItsOwn() throws IOException {
+    void listCanBeInSeparatePolicyFile() throws IOException {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1");
         Path list = adopt(cluster, "access.yml");
         Path policy =
@@ -93,9 +96,9 @@ final class AccessDiffCommandTest {
                 .contains("broken.yml:1:", "did you mean root_days?", "other.yml:1:", "did you mean time?");
     }
 
-    /** The second export takes over what people say of the tokens, also against a comment. */
+    /** A second export retains the token metadata in the list, which takes precedence over the token's comment. */
     @Test
-    void whatAListSaysOfItsTokensIsKept() throws IOException {
+    void exportRetainsTokenMetadata() throws IOException {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1");
         Path list = adopt(cluster, "access.yml");
         Files.writeString(
@@ -115,10 +118,10 @@ final class AccessDiffCommandTest {
 
     @Test
     @Tag("integration")
-    void withoutAListItSaysHowToMakeOne() throws IOException {
+    void missingListExplainsHowToCreateOne() throws IOException {
         Invocation none = Invocation.of("access", "diff", "-i", "192.0.2.1,");
         assertThat(none.code()).isEqualTo(2);
-        assertThat(none.err()).contains("no list", "holdfast access export -i INVENTORY -o access.yml");
+        assertThat(none.err()).contains("no access list", "holdfast access export -i INVENTORY -o access.yml");
         try (PracticeCluster fleet = AccessNodes.with(PracticeCluster.fleet(1, 1), AccessNodes.USER_CFG)) {
             Path list = files.resolve("one.yml");
             assertThat(AccessNodes.access(fleet, "export", "-l", "c1n1", "-o", list.toString())
@@ -126,27 +129,28 @@ final class AccessDiffCommandTest {
                     .isZero();
             Invocation said = AccessNodes.access(fleet, "diff", "--policy", list.toString());
             assertThat(said.code()).isEqualTo(2);
-            assertThat(said.err()).contains("the policy has no list for c2n1");
-            assertThat(said.out()).contains("matches the access list", "the policy has no list for it");
+            assertThat(said.err()).contains("the policy has no access list for c2n1");
+            assertThat(said.out())
+                    .contains("matches the access list", "the policy has no access list for this cluster");
         }
     }
 
     @Test
     @Tag("integration")
     @Tag("exhaustive")
-    void whatIsNotKnownIsNeitherEqualNorExported() throws IOException {
+    void unknownClusterIsNeitherMatchedNorExported() throws IOException {
         try (PracticeCluster fleet = AccessNodes.with(PracticeCluster.fleet(3, 1), AccessNodes.USER_CFG)) {
             Path list = adopt(fleet, "access.yml");
             fleet.node(4).fault(new Fault.HangInAuthentication());
             Invocation said = AccessNodes.access(fleet, "diff", "--policy", list.toString());
             assertThat(said.code()).isEqualTo(3);
-            assertThat(said.out()).contains("matches the access list", "c2n1 does not answer");
+            assertThat(said.out()).contains("matches the access list", "c2n1 is unreachable");
             fleet.node(3).file("/etc/pve/user.cfg", "");
             Invocation export = AccessNodes.access(fleet, "export");
             assertThat(export.code()).isEqualTo(3);
             assertThat(export.out()).isEmpty();
             assertThat(export.err())
-                    .contains("its members disagree", "c1n3 has another user.cfg", "nothing was written");
+                    .contains("the cluster members disagree", "c1n3 has a different user.cfg", "nothing was written");
             assertThat(AccessNodes.access(fleet, "diff", "--policy", list.toString())
                             .code())
                     .isEqualTo(3);
@@ -155,7 +159,7 @@ final class AccessDiffCommandTest {
 
     @Test
     @Tag("integration")
-    void twoClustersOfOneNameAreToldApartByTheirAuthorities() throws IOException {
+    void clustersWithSameNameAreDistinguishedByCa() throws IOException {
         try (PracticeCluster one = AccessNodes.with(PracticeCluster.start(1), AccessNodes.USER_CFG);
                 PracticeCluster two = AccessNodes.with(PracticeCluster.start(1), "user:eve@pve:1:0::::::\n")) {
             Path inventory = Files.writeString(
@@ -191,7 +195,7 @@ final class AccessDiffCommandTest {
 
     @Test
     @Tag("integration")
-    void noSecretAndNoNameOfAPersonIsExported() throws IOException {
+    void exportOmitsSecretsAndPersonalData() throws IOException {
         try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(1), AccessNodes.USER_CFG)) {
             cluster.share("/etc/pve/priv/token.cfg", "ci@pve!deploy 00000000-1111-2222-3333-444444444444\n");
             Invocation said = AccessNodes.access(cluster, "export");
@@ -202,9 +206,9 @@ final class AccessDiffCommandTest {
         }
     }
 
-    /** A line can name many subjects and roles at once, so a list may be longer than what it was made from. */
+    /** One line can name many subjects and roles, so a list can be larger than its user.cfg. */
     @Test
-    void whatNoPolicyCanHoldIsNotWritten() {
+    void oversizedExportIsNotWritten() {
         StringBuilder users = new StringBuilder();
         String all = IntStream.range(0, 400)
                 .mapToObj(user -> "a-rather-long-name-%d@pve".formatted(user))
@@ -222,11 +226,11 @@ final class AccessDiffCommandTest {
     }
 
     @Test
-    void aFileIsNotReplacedUnasked() throws IOException {
+    void existingFileIsNotOverwrittenWithoutForce() throws IOException {
         Path there = Files.writeString(files.resolve("access.yml"), "mine");
         Invocation said = Invocation.of("access", "export", "-i", "192.0.2.1,", "-o", there.toString());
         assertThat(said.code()).isEqualTo(2);
-        assertThat(said.err()).contains("--force replaces it");
+        assertThat(said.err()).contains("use --force to overwrite it");
         Invocation json = Invocation.of(
                 "access",
                 "export",

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code holdfast access failures}, and the checks that judge by the same count, on lines as sshd and pvedaemon write them. */
+/** {@code holdfast access failures}, and the checks that use the same counts, on log lines of sshd and pvedaemon. */
 @Tag("integration")
 final class AccessFailuresTest {
 
@@ -23,7 +23,7 @@ final class AccessFailuresTest {
     private long time = Instant.now().getEpochSecond() - 7000;
     private int process = 1000;
 
-    /** A line by a process of its own, a few seconds after the one before. */
+    /** Appends a line from a new process, a few seconds after the previous line. */
     private AccessFailuresTest line(String program, String text) {
         time += 5;
         journal.append("%d.123456 pve1 %s[%d]: %s\n".formatted(time, program, process++, text));
@@ -38,7 +38,7 @@ final class AccessFailuresTest {
     }
 
     @Test
-    void namesOfStrangersStayOnTheNode() throws IOException {
+    void unknownUserNamesDoNotLeaveNode() throws IOException {
         line("sshd", "Failed password for invalid user hunter2 from 203.0.113.9 port 4711 ssh2");
         line("sshd", "Failed password for root from 198.51.100.1 port 1 ssh2 from 203.0.113.9 port 4712 ssh2");
         line("sshd-session", "Invalid user admin from 2001:db8::9 port 4713");
@@ -55,11 +55,11 @@ final class AccessFailuresTest {
             assertThat(said.code()).as(said.out() + said.err()).isZero();
             assertThat(said.out())
                     .contains(
-                            "203.0.113.9              (no such user)       SSH",
-                            "2001:db8::9              (no such user)       SSH",
+                            "203.0.113.9              (unknown user)       SSH",
+                            "2001:db8::9              (unknown user)       SSH",
                             "203.0.113.10             ops                  SSH",
                             "203.0.113.11             root@pam             web interface and API",
-                            "?                        (no such user)       API token")
+                            "?                        (unknown user)       API token")
                     .doesNotContain("hunter2", "s3cret", "admin", "198.51.100.1", "192.0.2.7");
             Invocation json = run(cluster, "access", "failures", "--format", "json", "--since", "90m");
             assertThat(JsonSchemas.errors(FailedLoginsReport.SCHEMA_RESOURCE, json.out()))
@@ -68,7 +68,7 @@ final class AccessFailuresTest {
     }
 
     @Test
-    void guessingAndWhatCameOfItFail() throws IOException {
+    void successfulLoginAfterBruteForceFailsCheck() throws IOException {
         for (int i = 0; i < 120; i++) {
             line("sshd", "Failed password for root from 203.0.113.9 port %d ssh2".formatted(20_000 + i));
         }
@@ -80,8 +80,8 @@ final class AccessFailuresTest {
             assertThat(scan.with("fail")).containsExactly("pve1 logging.auth-failures");
             assertThat(scan.message("pve1", "logging.auth-failures"))
                     .contains("root on pve1 from 203.0.113.9, after 100 failures within an hour");
-            // The practice node's firewall keeps him out by now.
-            assertThat(scan.message("pve1", "host.brute-force")).contains("is shut out now");
+            // The simulated node's firewall now blocks the address.
+            assertThat(scan.message("pve1", "host.brute-force")).contains("is now blocked");
             assertThat(run(cluster, "access", "failures").out())
                     .contains("password accepted on pve1: root from 203.0.113.9");
         }
@@ -103,7 +103,7 @@ final class AccessFailuresTest {
     }
 
     @Test
-    void webLoginAfterManyFailuresCountsOnlyFromTheSameAddress() throws IOException {
+    void webLoginAfterManyFailuresCountsOnlyFromSameAddress() throws IOException {
         for (int i = 0; i < 15; i++) {
             line("pvedaemon", "authentication failure; rhost=::ffff:203.0.113.9 user=root@pam msg=invalid credentials");
         }

@@ -23,7 +23,7 @@ final class AccessMatrixCommandTest {
     @TempDir
     Path files;
 
-    /** On a terminal of 80 columns. */
+    /** Uses an 80-column terminal. */
     private static void golden(String name, Replay cluster, String... more) {
         List<String> words = new ArrayList<>(List.of("access", "matrix"));
         words.addAll(List.of(more));
@@ -33,7 +33,7 @@ final class AccessMatrixCommandTest {
     }
 
     @Test
-    void aPersonSeesWhoMayDoWhatAndWhereItComesFrom() {
+    void consoleShowsPermissionsAndTheirOrigin() {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
         golden("", cluster);
         golden("-guest", cluster, "--path", "/vms/100");
@@ -42,7 +42,7 @@ final class AccessMatrixCommandTest {
     }
 
     @Test
-    void aMachineGetsEveryRow() {
+    void jsonAndCsvContainEveryRow() {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
         JsonNode answer = AccessNodes.json(AccessNodes.access(cluster, "matrix", "--format", "json"));
         JsonNode rows = answer.get("clusters").get(0).get("rows");
@@ -54,7 +54,7 @@ final class AccessMatrixCommandTest {
     }
 
     @Test
-    void thePageNeedsNothingButItself() throws IOException {
+    void htmlPageIsSelfContained() throws IOException {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
         Path page = files.resolve("access.html");
         Invocation said = AccessNodes.access(cluster, "matrix", "--effective", "-o", page.toString());
@@ -72,7 +72,7 @@ final class AccessMatrixCommandTest {
     }
 
     @Test
-    void whatNodesSayStaysText() {
+    void nodeOutputIsEscapedInEveryFormat() {
         String hostile = """
                 user:<script>alert(1)</script>@pve:1:0::::::
                 user:=HYPERLINK("x")@pve:1:0::::::
@@ -101,21 +101,25 @@ final class AccessMatrixCommandTest {
     }
 
     @Test
-    void whoIsNotThereIsSaid() {
+    void unknownSubjectsAndPathsAreReported() {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1");
         Invocation said = AccessNodes.access(
                 cluster, "matrix", "--subject", "alise@pve", "--subject", "@admin", "--subject", "*@ldap");
         assertThat(said.code()).isZero();
-        assertThat(said.out()).contains("nobody", "there is no alise@pve", "there is no @admin");
-        assertThat(said.out()).doesNotContain("no *@ldap");
+        assertThat(said.out())
+                .contains(
+                        "no matching permissions",
+                        "no such user, group or token: alise@pve",
+                        "no such user, group or token: @admin");
+        assertThat(said.out()).doesNotContain("token: *@ldap");
         assertThat(AccessNodes.access(cluster, "matrix", "--path", "/vms/999", "--path", "/pool/x")
                         .out())
-                .contains("there is no guest 999", "there is no pool x");
+                .contains("no such guest: 999", "no such pool: x");
     }
 
-    /** About as many as fit into a file of pmxcfs, in every format, and adopted without a difference. */
+    /** About as many entries as fit in a pmxcfs file. */
     @Test
-    void tenThousandEntriesAreShownAndAdopted() throws IOException {
+    void tenThousandEntriesAreShownAndExported() throws IOException {
         StringBuilder users = new StringBuilder();
         for (int i = 0; i < 2000; i++) {
             users.append("user:u%d@pve:1:0::::::\n".formatted(i));
@@ -139,31 +143,31 @@ final class AccessMatrixCommandTest {
 
     @Test
     @Tag("integration")
-    void whatCouldNotBeShownIsNotPassedOver() throws IOException {
+    void unreachableNodeIsReported() throws IOException {
         try (PracticeCluster fleet = AccessNodes.with(PracticeCluster.fleet(2, 1), AccessNodes.USER_CFG)) {
             fleet.node(3).fault(new Fault.HangInAuthentication());
             Invocation said = AccessNodes.access(fleet, "matrix", "--format", "csv");
             assertThat(said.code()).isEqualTo(3);
             assertThat(said.out()).contains("practice1");
-            assertThat(said.err()).contains("holdfast: c2n1 does not answer");
+            assertThat(said.err()).contains("holdfast: c2n1 is unreachable");
         }
     }
 
     @Test
-    void whatCannotBeAskedIsToldBeforeAnythingIsContacted() {
+    void invalidOptionsAreRejectedBeforeConnecting() {
         for (List<String> wrong : List.of(
                 List.of("--format", "xml", "console, json, csv or html"),
-                List.of("--path", "/vm/1", "not a path"),
+                List.of("--path", "/vm/1", "not a valid ACL path"),
                 List.of("--privilege", "VM.Adit", "did you mean VM.Audit?"),
                 List.of("--subject", "a b", "--subject"),
                 List.of("--subject", "@a b", "--subject"),
-                List.of("-o", "/nowhere/x.html", "there is no directory"))) {
+                List.of("-o", "/nowhere/x.html", "directory /nowhere does not exist"))) {
             Invocation said = Invocation.of("access", "matrix", "-i", "192.0.2.1,", wrong.get(0), wrong.get(1));
             assertThat(said.code()).as(wrong + said.err()).isEqualTo(2);
             assertThat(said.err()).contains(wrong.get(2));
         }
         assertThat(Invocation.of("access", "matrix", "-i", "192.0.2.1,", "--effective", "--path", "/")
                         .err())
-                .contains("leave out --path");
+                .contains("cannot be combined with --path");
     }
 }

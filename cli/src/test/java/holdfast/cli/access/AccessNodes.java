@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** Embedded clusters with users, and {@code holdfast access} over them. */
+/** Simulated and recorded clusters with users, and helpers that run {@code holdfast access} on them. */
 public final class AccessNodes {
 
-    /** A cluster as one finds them: an administrators' group, a deploy token, a pool, somebody who has left. */
+    /** A typical cluster: an administrator group, a deploy token, a pool and a former employee. */
     static final String USER_CFG = """
             user:root@pam:1:0::::::
             user:alice@pve:1:0:Alice:Ops:alice@example.com:::
@@ -51,7 +51,7 @@ public final class AccessNodes {
 
     private AccessNodes() {}
 
-    /** Gives every node this {@code user.cfg}, and the package that says how to read it. */
+    /** Gives every node this {@code user.cfg}, and the package version that determines how it is parsed. */
     static PracticeCluster with(PracticeCluster cluster, String users) {
         for (PracticeNode node : cluster.nodes()) {
             node.file("/bin/dpkg-query", "#!/bin/sh\necho libpve-access-control 8.2.3 installed\n")
@@ -88,7 +88,7 @@ public final class AccessNodes {
         return Invocation.of(words.toArray(String[]::new));
     }
 
-    /** The answer in JSON, held against its schema. */
+    /** Returns the JSON output after validating it against its schema. */
     public static JsonNode json(Invocation said) {
         try (InputStream schema =
                 Objects.requireNonNull(AccessReport.class.getResourceAsStream(AccessReport.SCHEMA_RESOURCE))) {

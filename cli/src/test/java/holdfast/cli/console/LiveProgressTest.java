@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class LiveProgressTest {
 
     @Test
-    void theLineSaysWhatIsWaitedForAlsoWhenAllHaveAnswered() {
+    void lineShowsCurrentPhaseAfterAllNodesRespond() {
         try (LiveProgress progress = new LiveProgress(Terminal.ofProcess(), /* shown= */ false)) {
             progress.start(2).reached("pve1", Phase.DONE);
             progress.reached("pve2", Phase.PROBE);

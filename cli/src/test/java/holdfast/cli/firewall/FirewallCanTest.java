@@ -29,26 +29,26 @@ final class FirewallCanTest {
     }
 
     @Test
-    void theAnswerNamesTheKernelsRule() {
+    void resultNamesDecidingKernelRule() {
         Replay cluster = Replay.of(Replay.PVE8, files).only("pve1", "pve2");
         String admin = cluster.controller();
         Invocation friend = can(cluster, admin, "8006");
         assertThat(friend.code()).as(friend.out() + friend.err()).isZero();
         assertThat(friend.out())
                 .contains(
-                        "yes          pve1: " + admin + " reaches tcp 8006 (pveproxy)",
-                        "by -A PVEFW-HOST-IN -p tcp -m set --match-set PVEFW-0-management-v4 src -m tcp --dport 8006 -j RETURN");
+                        "yes          pve1: " + admin + " can reach tcp 8006 (pveproxy)",
+                        "rule: -A PVEFW-HOST-IN -p tcp -m set --match-set PVEFW-0-management-v4 src -m tcp --dport 8006 -j RETURN");
 
         Invocation outside = can(cluster, "203.0.113.9", "8006", "-l", "pve1");
         assertThat(outside.code()).isEqualTo(1);
         assertThat(outside.out())
-                .contains("no           pve1: 203.0.113.9 does not reach tcp 8006", "by -A PVEFW-HOST-IN -j DROP");
+                .contains("no           pve1: 203.0.113.9 cannot reach tcp 8006", "rule: -A PVEFW-HOST-IN -j DROP");
 
         assertThat(can(cluster, admin, "9100", "-l", "pve1").out()).contains("nothing is listening on tcp 9100");
     }
 
     @Test
-    void aMachineGetsTheSameAnswer() {
+    void jsonOutputHasSameDecision() {
         Replay cluster = Replay.of(Replay.PVE8, files).only("pve1", "pve2");
         String admin = cluster.controller();
         cluster.down("pve2");
@@ -64,12 +64,12 @@ final class FirewallCanTest {
 
     @ParameterizedTest
     @CsvSource({
-        "pve1.example.com, 22, is not an address such as",
-        "203.0.113.9, 70000, is not a port such as",
-        "203.0.113.9, ssh, is not a port such as",
-        "203.0.113.0/24, 22, is not an address such as"
+        "pve1.example.com, 22, is not a valid IP address",
+        "203.0.113.9, 70000, is not a valid port",
+        "203.0.113.9, ssh, is not a valid port",
+        "203.0.113.0/24, 22, is not a valid IP address"
     })
-    void aMistakeIsToldBeforeAnythingIsContacted(String address, String port, String said) {
+    void invalidArgumentsAreRejectedBeforeConnecting(String address, String port, String said) {
         Invocation run = Invocation.of("firewall", "can", address, port, "-i", "nowhere.invalid,");
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err()).contains(said);

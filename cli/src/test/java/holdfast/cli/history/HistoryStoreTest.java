@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What {@code holdfast history} and its verbs say of stored runs. */
+/** The output of {@code holdfast history} and its subcommands for stored runs. */
 final class HistoryStoreTest {
 
     private static final Instant START = Instant.parse("2026-11-01T03:00:00.250Z");
@@ -75,7 +75,7 @@ final class HistoryStoreTest {
                 at.plusSeconds(9),
                 new Run.Context(
                         "0.1.0",
-                        // Only our own journals are compared.
+                        // Only journals written by this user on this machine are compared.
                         day == 3 ? System.getProperty("user.name") : "ops",
                         day == 3 ? Operator.machine() : "desk",
                         List.of("fleet.yml"),
@@ -148,16 +148,16 @@ final class HistoryStoreTest {
     }
 
     @Test
-    void theTrendStandsAboveTheRuns() throws StoreException, JournalException {
+    void trendIsShownAboveRuns() throws StoreException, JournalException {
         fill();
         assertThat(golden("list", "history").out()).contains("█▆▂▁  6 → 0", "approved");
         golden("last", "history", "-n", "2", "--command", "scan");
-        assertThat(Program.in(state).run("history", "--series", "other").out()).contains("no run is of that series");
+        assertThat(Program.in(state).run("history", "--series", "other").out()).contains("no runs match that series");
         assertThat(Program.in(state).run("history", "--last", "0").code()).isEqualTo(2);
     }
 
     @Test
-    void theListAsJsonTellsWhatIsStored() throws StoreException, JournalException {
+    void jsonListContainsStoredData() throws StoreException, JournalException {
         fill();
         JsonNode list = Program.in(state).run("history", "--format", "json").json();
         assertThat(list).hasSize(5);
@@ -167,7 +167,7 @@ final class HistoryStoreTest {
     }
 
     @Test
-    void oneRunIsShownWithItsCountsAndItsReport() throws StoreException, JournalException {
+    void runIsShownWithCountsAndReportCommand() throws StoreException, JournalException {
         fill();
         assertThat(golden("one", "history", "20261102").out())
                 .contains("report: holdfast report show " + id(2))
@@ -181,12 +181,12 @@ final class HistoryStoreTest {
                         .get("fail")
                         .asInt())
                 .isEqualTo(1);
-        assertThat(Program.in(state).run("history", "202611").err()).contains("not the only one that begins so");
+        assertThat(Program.in(state).run("history", "202611").err()).contains("is ambiguous");
         assertThat(Program.in(state).run("history", "2027").code()).isEqualTo(2);
     }
 
     @Test
-    void anExportHasALineForEachRun() throws StoreException, JournalException, IOException {
+    void exportHasOneLinePerRun() throws StoreException, JournalException, IOException {
         fill();
         List<String> lines =
                 Program.in(state).run("history", "export").out().lines().toList();
@@ -214,11 +214,11 @@ final class HistoryStoreTest {
         assertThat(Program.in(state)
                         .run("history", "export", "-o", file.toString())
                         .err())
-                .contains("--force replaces it");
+                .contains("use --force to overwrite it");
     }
 
     @Test
-    void anIntactHistoryIsVerifiedAndItsHeadIsTold() throws StoreException, JournalException {
+    void intactHistoryVerifiesAndShowsHead() throws StoreException, JournalException {
         fill();
         Invocation intact = golden("verify", "history", "verify");
         String head = intact.out().replaceAll("(?s).*head: ([0-9a-f]{64}).*", "$1");
@@ -233,7 +233,7 @@ final class HistoryStoreTest {
     }
 
     @Test
-    void aHistoryThatWasTakenAwayAndAJournalThatWasCutAreFaults() throws StoreException, JournalException, IOException {
+    void missingHistoryAndTruncatedJournalFailVerification() throws StoreException, JournalException, IOException {
         fill();
         Path journal = state.resolve("runs").resolve(id(3)).resolve("journal.jsonl");
         String whole = Files.readString(journal);
@@ -245,15 +245,15 @@ final class HistoryStoreTest {
         Files.writeString(state.resolve("history.db"), "not a database at all".repeat(100));
         Files.setPosixFilePermissions(state.resolve("history.db"), PosixFilePermissions.fromString("rw-------"));
         assertThat(Program.in(state).run("history", "verify").code()).isEqualTo(3);
-        // What cannot be read hides no journal.
+        // Journals are still listed when the database is unreadable.
         Invocation list = Program.in(state).run("history");
         assertThat(list.code()).isZero();
         assertThat(list.out()).contains(id(3));
-        assertThat(list.err()).contains("no SQLite database");
+        assertThat(list.err()).contains("not an SQLite database");
     }
 
     @Test
-    void aPruningSaysWhatItRemovesAndNeverGoesAheadUnasked() throws StoreException, JournalException {
+    void pruneListsRunsAndRequiresConfirmation() throws StoreException, JournalException {
         fill();
         golden("prune-unasked", "history", "prune", "--keep-last", "1");
         assertThat(Program.in(state).run("history").out()).contains(id(1));
@@ -268,7 +268,7 @@ final class HistoryStoreTest {
     }
 
     @Test
-    void withoutAStoreNothingIsMade() {
+    void missingDatabaseIsNotCreated() {
         assertThat(Program.in(state).run("history", "verify").code()).isZero();
         assertThat(Program.in(state).run("history", "export").code()).isZero();
         assertThat(Program.in(state)
@@ -284,7 +284,7 @@ final class HistoryStoreTest {
     }
 
     @Test
-    void sparksAreBarsFromTheLowestToTheHighest() {
+    void sparklineScalesFromLowestToHighest() {
         assertThat(Sparkline.of(List.of(0.0, 5.0, 10.0), 0, 10, true)).isEqualTo("▁▅█");
         assertThat(Sparkline.of(List.of(0.0, 5.0, 10.0), 0, 10, false)).isEqualTo("_=#");
         assertThat(Sparkline.of(List.of(3.0, 3.0), 3, 3, true)).isEqualTo("▁▁");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** What {@code holdfast history} says of runs that were made up. */
+/** The output of {@code holdfast history} for synthetic runs. */
 final class HistoryTest {
 
     private static final Instant START = Instant.parse("2026-11-22T04:52:59.250Z");
@@ -77,8 +77,8 @@ final class HistoryTest {
                 true,
                 List.of(files),
                 List.of(new Entry.CommandChange("systemctl enable --now x.service", "start x", "", List.of())),
-                List.of(new Entry.Purpose("sshd -t", "the files of sshd")),
-                List.of(new Entry.Purpose("systemctl reload ssh.service", "let sshd read its files")));
+                List.of(new Entry.Purpose("sshd -t", "validate the sshd configuration")),
+                List.of(new Entry.Purpose("systemctl reload ssh.service", "reload sshd")));
     }
 
     private static Entry.FileChange file(String path, boolean existed, boolean exists, String diff) {
@@ -120,11 +120,11 @@ final class HistoryTest {
                 planned("cluster lab", "pve2"),
                 planned("pve3", "pve3"),
                 new Entry.Step(START.plusSeconds(2), "pve1", "validate", ""),
-                new Entry.Step(START.plusSeconds(3), "pve1", "prove", "ops logged in anew\u001b[2J"),
+                new Entry.Step(START.plusSeconds(3), "pve1", "log in anew", "logged in as ops\u001b[2J"),
                 finished("pve1", Entry.State.APPLIED, "all checks pass"),
                 finished("cluster lab", Entry.State.ROLLED_BACK, "pve-firewall compile: line 3"),
                 finished("pve3", Entry.State.NOT_TOUCHED, ""),
-                finished("pve4", Entry.State.REFUSED, "held by another run"),
+                finished("pve4", Entry.State.REFUSED, "locked by another run"),
                 new Entry.Ended(START.plusSeconds(10), 4));
         record(DRY, started(DRY, -3, "fix", true, List.of("pve1")), planned("pve1", "pve1"), new Entry.Ended(START, 0));
         record(CUT, started(CUT, 67, "fix", false, List.of("pve1")), planned("pve1", "pve1"));
@@ -142,19 +142,19 @@ final class HistoryTest {
     }
 
     @Test
-    void nothingIsRecorded() {
+    void emptyHistoryIsReported() {
         golden("none", "history");
         assertThat(Program.in(state).run("history", "--format", "json").out()).isEqualTo("[ ]\n");
     }
 
     @Test
-    void theNewestStandsLast() throws JournalException {
+    void newestRunIsListedLast() throws JournalException {
         recordAll();
         golden("list", "history");
     }
 
     @Test
-    void theListAsJsonHasExactlyThePromisedFields() throws JournalException {
+    void jsonListHasExactlyDocumentedFields() throws JournalException {
         recordAll();
         JsonNode list = golden("list-json", "history", "--format", "json").json();
         assertThat(list)
@@ -165,7 +165,7 @@ final class HistoryTest {
     }
 
     @Test
-    void oneRunIsShownWithItsDiffsAndHowToUndoIt() throws JournalException {
+    void runIsShownWithDiffsAndUndoCommand() throws JournalException {
         recordAll();
         Invocation shown = golden("one", "history", APPLIED);
         assertThat(shown.out())
@@ -176,14 +176,14 @@ final class HistoryTest {
     }
 
     @Test
-    void aDryRunAndAnUndoneOneHaveNothingToUndo() throws JournalException {
+    void dryRunAndUndoHaveNothingToUndo() throws JournalException {
         recordAll();
         golden("dry", "history", DRY);
         golden("undo", "history", UNDO);
     }
 
     @Test
-    void aRunThatWasCutOffSaysSoAndCanBeUndone() throws JournalException, IOException {
+    void interruptedRunIsMarkedAndCanBeUndone() throws JournalException, IOException {
         recordAll();
         Path journal = runs().directory().resolve(CUT).resolve("journal.jsonl");
         Files.writeString(journal, Files.readString(journal) + "{\"type\":\"st");
@@ -191,7 +191,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aBrokenJournalIsToldAndHidesNoOther() throws JournalException, IOException {
+    void corruptJournalIsReportedAndOthersAreListed() throws JournalException, IOException {
         recordAll();
         Path journal = runs().directory().resolve(CUT).resolve("journal.jsonl");
         Files.writeString(journal, Files.readString(journal).replace("fleet.yml", "other.yml"));
@@ -200,21 +200,21 @@ final class HistoryTest {
     }
 
     @Test
-    void mistakesAreUsageErrors() throws JournalException {
+    void invalidArgumentsAreUsageErrors() throws JournalException {
         recordAll();
         golden("typo", "history", "20261122T045259Z-a1b2c4");
         assertThat(Program.in(state).run("history", "../../etc").code()).isEqualTo(2);
-        assertThat(Program.in(state).run("history", "2026").err()).contains("not the only one");
+        assertThat(Program.in(state).run("history", "2026").err()).contains("is ambiguous");
         assertThat(Program.in(state).run("history", "--format", "xml").code()).isEqualTo(2);
     }
 
     @Test
-    void theHelpHasAnExample() {
+    void helpHasExample() {
         assertThat(Program.in(state).run("history", "--help").out()).contains("Examples:", "  holdfast history 2026");
     }
 
     @Test
-    void theStateIsKeptWhereTheSpecificationSays() {
+    void stateDirectoryFollowsXdgSpecification() {
         assertThat(StateDirectory.of(Map.of("XDG_STATE_HOME", "/s", "HOME", "/h")))
                 .hasToString("/s/holdfast");
         assertThat(StateDirectory.of(Map.of("XDG_STATE_HOME", "s", "HOME", "/h")))

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What the first release stored of a cluster of three, byte for byte: its history with an approved run, and the journals of a
- * fix, its undo and two changes of tokens. Whatever holdfast becomes, it reads them.
+ * Every version must read what the first release stored for a three-node cluster: a history with an approved run, and
+ * the journals of a fix, its undo and two token changes.
  */
 final class StoredRunsTest {
 
@@ -44,7 +44,7 @@ final class StoredRunsTest {
     }
 
     @Test
-    void theHistoryIsIntactAndListsEveryRun() {
+    void historyIsIntactAndListsEveryRun() {
         assertThat(out("history", "verify")).contains("intact");
         assertThat(out("history"))
                 .contains(
@@ -59,19 +59,19 @@ final class StoredRunsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {FIX, "20261217T201233Z-51cfe8", "20261217T201256Z-962b5b", "20261217T201326Z-0ce1d5"})
-    void whatARunChangedIsShown(String id) {
+    void changesOfRunAreShown(String id) {
         assertThat(out("history", id)).contains(id, "cnode1");
     }
 
     @Test
-    void aRunIsShownAndComparedWithTheApprovedOne() {
+    void runIsComparedWithApprovedRun() {
         Invocation shown = Program.in(directory).run("report", "show", "last", "--since", "approved");
         assertThat(shown.code()).as(shown.err()).isZero();
         assertThat(shown.out()).contains("cnode1", "cnode3");
     }
 
     @Test
-    void aFixIsPlannedBack() throws IOException, JournalException {
+    void undoOfFixCanBePlanned() throws IOException, JournalException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             Path inventory = Files.writeString(
                     directory.resolve("fleet"),

@@ -57,7 +57,7 @@ final class UpgradeTest {
         JsonNode drift = run.json().path("drift");
         assertThat(drift.path("differences")).isEmpty();
         assertThat(drift.path("remarks").toString()).contains("only the status and severity");
-        assertThat(run.err()).contains("nothing new for");
+        assertThat(run.err()).contains("no new events for");
     }
 
     @Test
@@ -67,6 +67,6 @@ final class UpgradeTest {
             assertThat(difference.path("kind").asString()).isEqualTo("failing");
             assertThat(difference.path("check").asString()).isEqualTo("time.synchronized");
         });
-        assertThat(run.err()).contains("1 thing");
+        assertThat(run.err()).contains("1 event");
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What somebody has who has used Ansible for years: ansible.cfg, a vault, devices that are no nodes. */
+/** An established Ansible setup: ansible.cfg, a vault, and devices that are not nodes. */
 final class AnsibleFilesTest {
 
     @TempDir
@@ -34,20 +34,21 @@ final class AnsibleFilesTest {
     }
 
     @Test
-    void theInventoryIsTheOneOfAnsibleCfg() {
+    void inventoryComesFromAnsibleCfg() {
         Invocation run = Invocation.of("inventory", "list", "--ansible-config", configuration.toString());
 
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.out()).contains("pve1  ops@127.0.0.1:1").contains("must be ssh or local, not \"winrm\"");
-        assertThat(run.err()).contains("the inventory is " + directory.resolve("hosts"), configuration + " says");
+        assertThat(run.err()).contains("using inventory " + directory.resolve("hosts") + " from " + configuration);
     }
 
     @Test
-    void whoLogsInByAnsibleCfgIsTold() {
+    void loginSettingsFromAnsibleCfgAreReported() {
         Invocation run = Invocation.of(
                 "scan", "--ansible-config", configuration.toString(), "-l", "pve", "--checks", "time.skew");
 
-        assertThat(run.err()).contains("the login is ops, sudo to become root, as %s says".formatted(configuration));
+        assertThat(run.err())
+                .contains("using login settings from %s: user ops, sudo to become root".formatted(configuration));
         assertThat(run.code()).isEqualTo(3);
         Invocation other = Invocation.of(
                 "scan",
@@ -59,32 +60,32 @@ final class AnsibleFilesTest {
                 "time.skew",
                 "-u",
                 "eve");
-        assertThat(other.err()).contains("sudo to become root").doesNotContain("the login is");
+        assertThat(other.err()).contains("sudo to become root").doesNotContain("user ops");
     }
 
     @Test
-    void hostKeysAreCheckedWhateverAnsibleCfgSays() throws IOException {
+    void hostKeysAreVerifiedDespiteAnsibleCfg() throws IOException {
         Files.writeString(configuration, "[defaults]\ninventory = hosts\nhost_key_checking = False\n");
 
         assertThat(Invocation.of("inventory", "list", "--ansible-config", configuration.toString())
                         .err())
-                .contains("host keys are always checked, whatever host_key_checking of %s says; --host-keys accept-new"
+                .contains("ignoring host_key_checking in %s: host keys are always verified; use --host-keys accept-new"
                         .formatted(configuration));
     }
 
     @Test
-    void withoutItAnInventoryHasToBeNamed() {
+    void inventoryIsRequiredWithoutAnsibleCfg() {
         Invocation run = Invocation.of("inventory", "list", "--no-ansible-config");
 
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("no inventory: name one with -i FILE");
+        assertThat(run.err()).contains("no inventory specified; use -i FILE");
         assertThat(Invocation.of("inventory", "list", "--ansible-config", directory + "/gone")
                         .err())
-                .contains("--ansible-config: there is no file");
+                .contains("--ansible-config: " + directory + "/gone is missing or unreadable");
     }
 
     @Test
-    void aTimerUsesTheSameConfiguration() {
+    void timerUsesSameConfiguration() {
         Invocation run = Invocation.of(
                 "schedule",
                 "print",
@@ -103,7 +104,7 @@ final class AnsibleFilesTest {
     }
 
     @Test
-    void aPasswordFileThatGivesNoneIsTold() throws IOException {
+    void emptyVaultPasswordIsRejected() throws IOException {
         Path empty = file("empty", "\n");
 
         Invocation run = Invocation.of(
@@ -114,8 +115,8 @@ final class AnsibleFilesTest {
     }
 
     @Test
-    void thePasswordThatAnsibleCfgNamesIsWantedOnlyWhereSomethingIsEncrypted() throws IOException {
-        Path asked = directory.resolve("asked");
+    void vaultPasswordFileIsReadOnlyWhenNeeded() throws IOException {
+        Path asked = directory.resolve("ran");
         Path program = file("password", "#!/bin/sh\ntouch '%s'\nexit 3\n".formatted(asked));
         assertThat(program.toFile().setExecutable(true)).isTrue();
         Files.writeString(configuration, "[defaults]\ninventory = hosts\nvault_password_file = password\n");
@@ -127,13 +128,13 @@ final class AnsibleFilesTest {
         Files.createDirectories(directory.resolve("host_vars"));
         file("host_vars/pve1.yml", "ansible_user: !vault |\n  $ANSIBLE_VAULT;1.1;AES256\n  00\n");
         assertThat(Invocation.of(words).out())
-                .contains("ansible_user is encrypted with ansible-vault, and %s, which %s names for the password, ended"
+                .contains("ansible_user is encrypted with ansible-vault, but the password file %s (set in %s) failed"
                         .formatted(program, configuration));
         assertThat(asked).exists();
     }
 
     @Test
-    void anAddressThatIsSecretIsNotListed() throws IOException {
+    void secretAddressIsNotListed() throws IOException {
         Path hosts = file("secret.ini", """
                         pve1 ansible_host='{{ vault_host }}' ansible_user='{{ vault_user }}' ansible_port=23
                         [all:vars]
@@ -147,7 +148,7 @@ final class AnsibleFilesTest {
     }
 
     @Test
-    void aTimerIsToldWhatItWillNotHave() throws IOException {
+    void scheduleWarnsAboutMissingEnvironmentAndFiles() throws IOException {
         Path missing = directory.resolve("gone.cfg");
         Path hosts = file(
                 "env.ini",
@@ -155,11 +156,13 @@ final class AnsibleFilesTest {
 
         Invocation run = Invocation.of("schedule", "print", "--program", "/bin/true", "--", "-i", hosts.toString());
 
-        assertThat(run.err()).contains("a timer has no PATH, which the inventory", missing + " is not there");
+        assertThat(run.err())
+                .contains(
+                        "reads PATH from the environment, which a timer does not inherit", missing + " does not exist");
     }
 
     @Test
-    void aPodGetsNoInventoryWhoseVariablesStandBesideIt() throws IOException {
+    void kubernetesScheduleRejectsInventoryWithGroupVars() throws IOException {
         Files.createDirectory(directory.resolve("group_vars"));
 
         Invocation run = Invocation.of(
@@ -176,29 +179,29 @@ final class AnsibleFilesTest {
                 directory.resolve("hosts").toString());
 
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("has group_vars beside it", "ansible-inventory -i");
+        assertThat(run.err()).contains("uses a group_vars directory", "ansible-inventory -i");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"access matrix", "access export", "token list", "quorum"})
-    void whatIsReachedByOtherMeansIsNotAskedForItsCluster(String verb) throws IOException {
+    void nonSshHostsAreSkipped(String verb) throws IOException {
         Path hosts = file("mixed", "pve1 ansible_host='{{ gone }}'\nsw1 ansible_connection=network_cli\n");
 
         Invocation run = Invocation.of(
                 Stream.concat(Stream.of(verb.split(" ")), Stream.of("--no-ansible-config", "-i", hosts.toString()))
                         .toArray(String[]::new));
 
-        assertThat(run.err()).contains("not asked, since they are reached by other means than ssh: sw1");
-        assertThat(run.out() + run.err().replaceFirst("not asked.*", ""))
+        assertThat(run.err()).contains("skipping hosts that do not use SSH: sw1");
+        assertThat(run.out() + run.err().replaceFirst("skipping hosts.*", ""))
                 .contains("pve1")
                 .doesNotContain("sw1");
     }
 
     @Test
-    void whatIsReachedByOtherMeansHasNoVote() {
+    void quorumIgnoresNonSshHosts() {
         Invocation run = Invocation.of("quorum", "--ansible-config", configuration.toString());
 
-        assertThat(run.err()).contains("not asked, since they are reached by other means than ssh: sw1");
+        assertThat(run.err()).contains("skipping hosts that do not use SSH: sw1");
         assertThat(run.out()).contains("pve1").doesNotContain("sw1");
     }
 }

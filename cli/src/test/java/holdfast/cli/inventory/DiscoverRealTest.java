@@ -36,7 +36,7 @@ class DiscoverRealTest {
         return cluster.nodes().get(number - 1);
     }
 
-    /** Only the first member is known beforehand, as on a first day. */
+    /** Only the first member's host key is known in advance, as on first use. */
     private Path config(Path directory) throws IOException {
         Path known = Files.writeString(directory.resolve("mine"), node(1).knownHosts());
         return Files.writeString(
@@ -93,17 +93,17 @@ class DiscoverRealTest {
     }
 
     @Test
-    void rootFindsTheClusterAndSshLogsInStrictly(@TempDir Path directory) throws Exception {
+    void discoveredKeysWorkWithStrictHostKeyChecking(@TempDir Path directory) throws Exception {
         Invocation run = discover(directory, "root");
         assertThat(run.code()).as(run.out() + run.err()).isZero();
         Path keys = directory.resolve("lab.known_hosts");
         KnownKeys known = KnownKeys.read(keys);
         assertThat(known.keysOf(node(1).address()))
-                .as("of the first member all, by its own word")
+                .as("all keys that the first member reports for itself")
                 .extracting(key -> key.type())
                 .containsExactlyInAnyOrder("ssh-rsa", "ssh-ed25519", "ecdsa-sha2-nistp256");
         assertThat(known.keysOf(node(2).address()))
-                .as("of the others what Proxmox VE pins")
+                .as("only the pinned keys of the other members")
                 .extracting(key -> key.type())
                 .containsExactly("ssh-rsa");
         for (RealNode node : cluster.nodes()) {
@@ -125,7 +125,7 @@ class DiscoverRealTest {
     }
 
     @Test
-    void opsFindsItWithSudoAndTheScanWorksWithTheKeys(@TempDir Path directory) throws Exception {
+    void discoveryWorksWithSudoAndScanUsesItsKeys(@TempDir Path directory) throws Exception {
         Path own = directory.resolve("own_known_hosts");
         Invocation run = discover(directory, "ops", "-b", "--known-hosts", own.toString());
         assertThat(run.code()).as(run.out() + run.err()).isZero();
@@ -153,7 +153,7 @@ class DiscoverRealTest {
     }
 
     @Test
-    void aChangedKeyAndAStoppedMemberAreTold(@TempDir Path directory) throws Exception {
+    void changedKeyAndStoppedMemberAreReported(@TempDir Path directory) throws Exception {
         String rsa = "/etc/ssh/ssh_host_rsa_key";
         try {
             node(2).sh(
@@ -161,16 +161,16 @@ class DiscoverRealTest {
                                     .formatted(rsa));
             Invocation changed = discover(directory, "root");
             assertThat(changed.code()).as(changed.out()).isEqualTo(1);
-            assertThat(changed.out()).contains("✗ pve2", "WRONG HOST KEY", "✓ pve3");
+            assertThat(changed.out()).contains("✗ pve2", "HOST KEY MISMATCH", "✓ pve3");
             Path keys = directory.resolve("lab.known_hosts");
             assertThat(KnownKeys.read(keys).keysOf(node(2).address())).isEmpty();
             assertThat(ssh(keys, cluster.keys().privateKey(), "root@" + node(2).address()))
-                    .as("ssh refuses what was not verified")
+                    .as("ssh rejects the unverified key")
                     .isEqualTo(255);
 
             node(3).sh("systemctl stop ssh");
             Invocation both = discover(directory, "root");
-            assertThat(both.code()).as("3 wins").isEqualTo(3);
+            assertThat(both.code()).as("exit code 3 takes precedence").isEqualTo(3);
             assertThat(both.out()).contains("✗ pve2", "? pve3", "refused");
             assertThat(keys).content().contains("\n# " + node(3).address() + " ssh-rsa ");
             assertThat(KnownKeys.read(keys).keysOf(node(3).address())).isEmpty();
@@ -186,9 +186,9 @@ class DiscoverRealTest {
 
     @Test
     @Tag("exhaustive")
-    void aHungClusterFileSystemIsNotWaitedForAndNothingIsVerifiedOfOthers(@TempDir Path directory) throws Exception {
+    void hungClusterFileSystemLeavesOtherMembersUnverified(@TempDir Path directory) throws Exception {
         try {
-            // ops logs in by its own home; root's keys lie in the file system that hangs.
+            // The keys of ops are in its home directory; root's keys are on the hung file system.
             node(1).hangClusterFiles();
             Invocation run = discover(directory, "ops", "-b");
             assertThat(run.code()).as(run.out() + run.err()).isEqualTo(3);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code inventory discover} over real SSH against embedded clusters. */
+/** {@code inventory discover} over real SSH against simulated clusters. */
 @Tag("integration")
 final class DiscoverTest {
 
@@ -47,7 +47,7 @@ final class DiscoverTest {
         return directory.resolve("lab.known_hosts");
     }
 
-    /** The practice cluster's ssh configuration, with other known hosts. */
+    /** The simulated cluster's SSH configuration with a different known_hosts file. */
     private Path trusting(PracticeCluster cluster, Path knownHosts) throws IOException {
         return Files.writeString(
                 directory.resolve("config"),
@@ -60,13 +60,14 @@ final class DiscoverTest {
     }
 
     @Test
-    void whatIsWrittenIsScannedWithTheKeysThatAreWritten() throws Exception {
+    void writtenInventoryAndKeysCanBeScanned() throws Exception {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             Invocation run = discover(cluster, "-o", yaml().toString());
             assertThat(run.code()).as(run.out() + run.err()).isZero();
             assertThat(run.err()).isEmpty();
             assertThat(run.out())
-                    .contains("cluster practice, as pve1 knows it", "✓ pve3  192.0.2.13  verified", "wrote " + yaml())
+                    .contains(
+                            "cluster practice, as reported by pve1", "✓ pve3  192.0.2.13  verified", "wrote " + yaml())
                     .contains("wrote %s: 3 keys".formatted(keys()));
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(keys())))
                     .isEqualTo("rw-r--r--");
@@ -87,13 +88,13 @@ final class DiscoverTest {
                     "cluster.quorum");
             assertThat(scan.code()).as(scan.out() + scan.err()).isZero();
             assertThat(visits(cluster.node(2)))
-                    .as("one visit by the scan, none by discover")
+                    .as("one connection from the scan, none from discover")
                     .hasSize(1);
-            assertThat(visits(cluster.node(1))).as("one visit each").hasSize(2);
+            assertThat(visits(cluster.node(1))).as("one connection each").hasSize(2);
         }
     }
 
-    /** On a busy machine a scan asks for the time once more, which is no visit. */
+    /** Ignores the extra clock query that a scan makes on a busy machine. */
     private static List<String> visits(PracticeNode node) {
         return node.commands().stream()
                 .filter(command -> !command.contains("t=$(date "))
@@ -101,7 +102,7 @@ final class DiscoverTest {
     }
 
     @Test
-    void aDirectoryOfInventoriesIsNotDisturbedByTheKeys() throws IOException {
+    void keyFileDoesNotBreakInventoryDirectory() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             discover(cluster, "-o", yaml().toString());
             assertThat(Inventory.load(List.of(directory.toString())).hosts()).hasSize(2);
@@ -109,7 +110,7 @@ final class DiscoverTest {
     }
 
     @Test
-    void opensshFindsTheKeysUnderTheNamesThatItLooksUp() throws Exception {
+    void opensshFindsWrittenKeys() throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/ssh-keygen")));
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             discover(cluster, "-o", yaml().toString());
@@ -127,11 +128,11 @@ final class DiscoverTest {
     }
 
     @Test
-    void onStandardOutputThereIsOnlyTheInventory() throws IOException {
+    void standardOutputContainsOnlyInventory() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             Invocation run = discover(cluster, "-u", "ops", "-b");
             assertThat(run.code()).isZero();
-            assertThat(run.err()).contains("✓ pve2", "next: -o FILE.yml");
+            assertThat(run.err()).contains("✓ pve2", "next: add -o FILE.yml");
             Files.writeString(yaml(), run.out());
             Inventory loaded = Inventory.load(List.of(yaml().toString()));
             assertThat(loaded.host("pve2").orElseThrow().access().user()).contains("ops");
@@ -141,35 +142,35 @@ final class DiscoverTest {
     }
 
     @Test
-    void aMemberWithAnotherKeyThanTheClusterKnowsIsToldLoudly() throws IOException {
+    void unexpectedHostKeyIsReportedAndOmitted() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             String wrong = PublicKeyEntry.toString(PracticeNode.newKey().getPublic());
             cluster.node(1).file("/etc/pve/nodes/pve2/ssh_known_hosts", "pve2 " + wrong + "\n");
             Invocation run = discover(cluster, "-o", yaml().toString());
             assertThat(run.code()).isEqualTo(1);
             assertThat(run.out().replaceAll("\\s+", " "))
-                    .contains("✗ pve2 192.0.2.12 WRONG HOST KEY")
-                    .contains("but the cluster knows SHA256:", "/etc/pve/nodes/pve2/ssh_known_hosts");
+                    .contains("✗ pve2 192.0.2.12 HOST KEY MISMATCH")
+                    .contains("but the cluster expects SHA256:", "/etc/pve/nodes/pve2/ssh_known_hosts");
             assertThat(keys())
                     .content()
-                    .contains("# pve2 presents a key that it should not have")
+                    .contains("# pve2 presented an unexpected host key")
                     .doesNotContain(PublicKeyEntry.toString(cluster.node(2).hostKey()), wrong);
-            assertThat(yaml()).content().contains("# WRONG HOST KEY");
+            assertThat(yaml()).content().contains("# HOST KEY MISMATCH");
             assertThat(Inventory.load(List.of(yaml().toString())).hosts()).hasSize(3);
         }
     }
 
     @Test
-    void aMemberThatDoesNotAnswerIsInTheInventoryWithoutAKeyInForce() throws IOException {
+    void unreachableMemberIsListedWithKeyCommentedOut() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.node(3).refuse();
             Invocation run = discover(cluster, "-o", yaml().toString());
             assertThat(run.code()).isEqualTo(3);
-            assertThat(run.out()).contains("? pve3  192.0.2.13  no answer", "refused");
+            assertThat(run.out()).contains("? pve3  192.0.2.13  no response", "refused");
             assertThat(keys())
                     .content()
                     .contains(
-                            "# pve3 did not answer",
+                            "# pve3 did not respond",
                             "\n# [127.0.0.1]:" + cluster.node(3).port())
                     .doesNotContain("\n[127.0.0.1]:" + cluster.node(3).port());
             assertThat(Inventory.load(List.of(yaml().toString())).host("pve3")).isPresent();
@@ -177,7 +178,7 @@ final class DiscoverTest {
     }
 
     @Test
-    void aMemberWhoseKeyNobodyKnowsIsNotVerified() throws IOException {
+    void memberWithoutTrustedKeyIsNotVerified() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             cluster.node(1).without("/etc/pve/nodes/pve2/ssh_known_hosts");
             Path own =
@@ -191,16 +192,17 @@ final class DiscoverTest {
                     "-o",
                     yaml().toString());
             assertThat(run.code()).isEqualTo(3);
-            assertThat(run.out()).contains("? pve2", "not verified", "which nobody vouches");
+            assertThat(run.out().replaceAll("\\s+", " "))
+                    .contains("? pve2", "not verified", "no trusted key to compare it with");
             assertThat(keys())
                     .content()
                     .doesNotContain("ssh-ed25519 ".repeat(2))
-                    .contains("# pve2 presents keys");
+                    .contains("# pve2 presented host keys that could not be verified");
         }
     }
 
     @Test
-    void theMergedFileOfOlderReleasesServes() throws IOException {
+    void legacyMergedKnownHostsFileIsUsed() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             for (PracticeNode node : cluster.nodes()) {
                 cluster.node(1).without("/etc/pve/nodes/" + node.name() + "/ssh_known_hosts");
@@ -218,11 +220,11 @@ final class DiscoverTest {
     }
 
     @Test
-    void aStandaloneNodeIsAnInventoryOfOne() throws IOException {
+    void standaloneNodeYieldsSingleHostInventory() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             Invocation run = discover(cluster, "-o", yaml().toString());
             assertThat(run.code()).as(run.out()).isZero();
-            assertThat(run.out()).contains("standalone node, as pve1 knows it");
+            assertThat(run.out()).contains("standalone node, as reported by pve1");
             Host only = Inventory.load(List.of(yaml().toString())).hosts().get(0);
             assertThat(only.name()).isEqualTo("pve1");
             Invocation scan = Invocation.of(
@@ -238,9 +240,9 @@ final class DiscoverTest {
     }
 
     @Test
-    void theFirstMemberKeepsTheAddressThatWorks() throws IOException {
+    void firstMemberKeepsReachableAddress() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
-            // From here nobody answers at the address that the cluster knows it under.
+            // The node's cluster address is unreachable from this machine.
             cluster.node(2).refuse();
             Files.writeString(
                     cluster.sshConfig(),
@@ -250,7 +252,8 @@ final class DiscoverTest {
                                     "Host 192.0.2.11\n  HostName 127.0.0.1\n  Port %d\nHost pve1"
                                             .formatted(cluster.node(2).port())));
             Invocation run = discover(cluster, "-o", yaml().toString());
-            assertThat(run.out().replaceAll("\\s+", " ")).contains("✓ pve1 pve1 verified", "reached as it was given");
+            assertThat(run.out().replaceAll("\\s+", " "))
+                    .contains("✓ pve1 pve1 verified", "using the address you specified");
             assertThat(Inventory.load(List.of(yaml().toString()))
                             .host("pve1")
                             .orElseThrow()
@@ -261,7 +264,7 @@ final class DiscoverTest {
     }
 
     @Test
-    void hostileNamesReachNoFileAndNoTerminal() throws IOException {
+    void hostileNamesReachNeitherFilesNorTerminal() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             String evil = "x: {ansible_host: 'evil'} #\u001b]0;pwned\u0007";
             cluster.node(1)
@@ -275,7 +278,7 @@ final class DiscoverTest {
             assertThat(run.code()).isEqualTo(3);
             assertThat(run.out() + run.err() + Files.readString(yaml()) + Files.readString(keys()))
                     .doesNotContain("\u001b", "\u0007");
-            assertThat(run.out()).contains("left out");
+            assertThat(run.out()).contains("skipped members with an invalid node name");
             assertThat(Inventory.load(List.of(yaml().toString())).hosts())
                     .extracting(Host::name)
                     .containsExactlyInAnyOrder("pve1", "pve2");
@@ -283,7 +286,7 @@ final class DiscoverTest {
     }
 
     @Test
-    void aFirstMemberThatCannotBeReadWritesNothing() throws IOException {
+    void unreadableFirstMemberWritesNothing() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             cluster.node(1).fault(new Fault.RefuseLogins());
             Invocation run = discover(cluster, "-o", yaml().toString());
@@ -298,21 +301,21 @@ final class DiscoverTest {
         }
     }
 
-    // ------------------------------------------------------------------ files that exist
+    // ------------------------------------------------------------------ existing files
 
     @Test
-    void whatExistsIsReplacedOnlyByForce() throws IOException {
+    void existingFilesAreOverwrittenOnlyWithForce() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             Files.writeString(yaml(), "mine\n");
             Invocation run = discover(cluster, "-o", yaml().toString());
             assertThat(run.code()).isEqualTo(2);
-            assertThat(run.err()).contains("lab.yml exists: --force replaces it");
-            assertThat(cluster.node(1).commands()).as("nothing was contacted").isEmpty();
+            assertThat(run.err()).contains("lab.yml already exists; use --force to overwrite it");
+            assertThat(cluster.node(1).commands()).as("no node was contacted").isEmpty();
             assertThat(yaml()).content().isEqualTo("mine\n");
 
             Files.delete(yaml());
             Files.writeString(keys(), "mine\n");
-            assertThat(discover(cluster, "-o", yaml().toString()).err()).contains("lab.known_hosts exists");
+            assertThat(discover(cluster, "-o", yaml().toString()).err()).contains("lab.known_hosts already exists");
             assertThat(discover(cluster, "-o", yaml().toString(), "--force").code())
                     .isZero();
             assertThat(keys()).content().doesNotContain("mine");
@@ -320,7 +323,7 @@ final class DiscoverTest {
     }
 
     @Test
-    void aKeyThatTheNamedFileRevokesIsNotAddedToIt() throws IOException {
+    void revokedKeyIsNotAdded() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             String before = "@revoked * %s\n"
                     .formatted(PublicKeyEntry.toString(cluster.node(2).hostKey()));
@@ -328,7 +331,7 @@ final class DiscoverTest {
             Invocation run = discover(cluster, "-o", yaml().toString(), "--known-hosts", mine.toString());
             assertThat(run.code()).as(run.out() + run.err()).isEqualTo(1);
             assertThat(run.err())
-                    .contains("has revoked the ssh-ed25519 key of [127.0.0.1]:"
+                    .contains("marks the ssh-ed25519 key of [127.0.0.1]:"
                             + cluster.node(2).port());
             assertThat(mine)
                     .content()
@@ -337,9 +340,9 @@ final class DiscoverTest {
         }
     }
 
-    /** As on a file system without links. */
+    /** Simulates a file system without hard links. */
     @Test
-    void whereNoLinkCanBeMadeAFileIsStillWrittenAndNoneReplaced() throws IOException {
+    void fileIsWrittenButNotOverwrittenWithoutHardLinks() throws IOException {
         Path elsewhere = Path.of("/dev/shm");
         Assumptions.assumeTrue(
                 Files.isWritable(elsewhere) && !Files.getFileStore(elsewhere).equals(Files.getFileStore(directory)));
@@ -357,7 +360,7 @@ final class DiscoverTest {
     }
 
     @Test
-    void aNamedKnownHostsFileIsAddedToAndNeverReplaced() throws IOException {
+    void knownHostsFileIsAppendedToAndNeverReplaced() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             String first = PublicKeyEntry.toString(cluster.node(1).hostKey());
             String wrong = PublicKeyEntry.toString(PracticeNode.newKey().getPublic());
@@ -373,8 +376,8 @@ final class DiscoverTest {
             Files.setPosixFilePermissions(mine, PosixFilePermissions.fromString("rw-------"));
             Path link = Files.createSymbolicLink(directory.resolve("link"), mine);
             Invocation run = discover(cluster, "-o", yaml().toString(), "--known-hosts", link.toString(), "--force");
-            assertThat(run.code()).as("a key in it contradicts").isEqualTo(1);
-            assertThat(run.err()).contains("has another ssh-ed25519 key", "ssh-keygen -f " + link + " -R");
+            assertThat(run.code()).as("the file contains a conflicting key").isEqualTo(1);
+            assertThat(run.err()).contains("has a different ssh-ed25519 key", "ssh-keygen -f " + link + " -R");
             assertThat(run.out()).contains("added to %s: 1 key".formatted(link));
             assertThat(Files.readString(mine, StandardCharsets.ISO_8859_1))
                     .isEqualTo(before
@@ -390,18 +393,18 @@ final class DiscoverTest {
     }
 
     @Test
-    void linesThatCannotMeanAnythingAreMistakes() throws IOException {
+    void invalidArgumentsAreUsageErrors() throws IOException {
         refused("Missing required parameter");
-        refused("one member, such as root@pve1.example.com", "pve1,pve2");
-        refused("is not a host name", "pve1;reboot");
-        refused("is not a host name", "pve1 x");
-        refused("is not a user name", " x@pve1");
-        refused("a port is a number", "pve1:0");
-        refused("a port is a number", "pve1:99999");
+        refused("(example: root@pve1.example.com)", "pve1,pve2");
+        refused("is not a valid host name", "pve1;reboot");
+        refused("is not a valid host name", "pve1 x");
+        refused("is not a valid user name", " x@pve1");
+        refused("the port must be between 1 and 65535", "pve1:0");
+        refused("the port must be between 1 and 65535", "pve1:99999");
         refused("[USER@]HOST[:PORT]", "pve1:ssh");
-        refused("-u says ops", "root@pve1", "-u", "ops");
+        refused("conflicts with -u ops", "root@pve1", "-u", "ops");
         refused(
-                "there is no directory",
+                "does not exist; create it first",
                 "pve1",
                 "-o",
                 directory.resolve("no/such.yml").toString());
@@ -411,7 +414,7 @@ final class DiscoverTest {
                 "-o",
                 Files.createDirectory(directory.resolve("d.yml")).toString());
         refused("is not a regular file", "pve1", "--known-hosts", directory.toString());
-        refused("name two files", "pve1", "-o", yaml().toString(), "--known-hosts", directory + "/./lab.yml");
+        refused("must be different files", "pve1", "-o", yaml().toString(), "--known-hosts", directory + "/./lab.yml");
     }
 
     private static void refused(String message, String... more) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The inventory outranks the options of a login, and nobody has to guess that it did. */
+/** The inventory overrides the login options, and the user is informed when it does. */
 final class SshOptionGroupTest {
 
     private final List<String> notes = new ArrayList<>();
@@ -29,7 +29,7 @@ final class SshOptionGroupTest {
     }
 
     @Test
-    void aUserWhoLosesToTheInventoryIsTold() {
+    void userOverriddenByInventoryIsReported() {
         assertThat(usersOf("ops", List.of()))
                 .containsExactly(Optional.of("root"), Optional.of("root"), Optional.of("ops"));
         assertThat(notes)
@@ -38,17 +38,17 @@ final class SshOptionGroupTest {
     }
 
     @Test
-    void aUserWhoIsSecretIsNotTold() {
+    void secretUserIsNotShown() {
         assertThat(usersOf("ops", List.of("ansible_user='{{ vault_user }}' vault_user=hidden")))
                 .containsOnly(Optional.of("hidden"));
         assertThat(notes)
                 .containsExactly(
-                        "-u ops is ignored for pve1 and 2 more because the inventory sets something else; to override it, use -e ansible_user=ops");
+                        "-u ops is ignored for pve1 and 2 more because the inventory sets a different value; to override it, use -e ansible_user=ops");
     }
 
     @ParameterizedTest
     @CsvSource({"false, -b", "true, -K"})
-    void becomingRootThatLosesToTheInventoryIsTold(boolean ask, String option) {
+    void becomeOverriddenByInventoryIsReported(boolean ask, String option) {
         SshOptionGroup ssh = new SshOptionGroup(Environment.ofProcess());
         ssh.become = !ask;
         ssh.askBecomePassword = ask;
@@ -65,12 +65,13 @@ final class SshOptionGroupTest {
                 notes::add);
 
         assertThat(notes)
-                .containsExactly(option
-                        + " is not used for pve1: the inventory says false there; -e ansible_become=true outranks it");
+                .containsExactly(
+                        option
+                                + " is ignored for pve1 because the inventory sets false; to override it, use -e ansible_become=true");
     }
 
     @Test
-    void whatIsAdvisedOutranksIt() {
+    void suggestedOptionOverridesInventory() {
         assertThat(usersOf("ops", List.of("ansible_user=ops"))).containsOnly(Optional.of("ops"));
         assertThat(notes).isEmpty();
     }

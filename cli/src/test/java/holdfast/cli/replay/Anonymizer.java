@@ -27,7 +27,7 @@ final class Anonymizer {
 
     private static final String IPV4 = "(?<![\\d.])(?:\\d{1,3}\\.){3}\\d{1,3}(?!\\.?\\d)";
 
-    /** Loopback, multicast, netmasks, whole /8 networks and documentation addresses identify nothing. */
+    /** Loopback, multicast, netmasks, entire /8 networks and documentation addresses identify nothing. */
     private static final Pattern GENERIC = Pattern.compile(
             "(0|127|22[4-9]|2[3-5]\\d)\\..*|\\d+\\.0\\.0\\.0|(192\\.0\\.2|198\\.51\\.100|203\\.0\\.113)\\..*");
 
@@ -138,7 +138,7 @@ final class Anonymizer {
                 .collect(Collectors.joining());
     }
 
-    /** Numbers the groups after the first, which says what kind of address it is. Equal prefixes stay equal. */
+    /** Numbers the groups after the first, which identifies the address type. Equal prefixes stay equal. */
     private String ipv6(String address) {
         boolean clockTime = !address.contains("::") && address.split(":").length < 8;
         if (clockTime || address.startsWith("2001:db8:")) {

@@ -50,7 +50,7 @@ final class AnonymizerTest {
                 "anna@corp.internal",
                 "castor"
             })
-    void valueIsReplacedTheSameWayEverywhere(String value) {
+    void valueIsReplacedConsistently(String value) {
         List<String> lines = anonymized("castor", value + "\n" + value).lines().toList();
 
         assertThat(lines).hasSize(2).doesNotContain(value).containsOnly(lines.getFirst());
@@ -66,7 +66,7 @@ final class AnonymizerTest {
     }
 
     @Test
-    void hostNameIsReplacedWhenTheInventoryUsesAnAlias() {
+    void hostNameIsReplacedWhenInventoryUsesAlias() {
         assertThat(anonymized("first", "\"nodename\": \"castor\" castor.corp.de"))
                 .isEqualTo("\"nodename\": \"pve1\" pve1.example.com");
     }
@@ -78,7 +78,7 @@ final class AnonymizerTest {
     }
 
     @Test
-    void whatIdentifiesNothingStays() {
+    void nonIdentifyingValuesAreKept() {
         String text =
                 "127.0.0.1 0.0.0.0/0 255.255.255.0 8.4.21 2026 04:47:25 root@pam ceph-osd@0.service umac-128@openssh.com";
 
@@ -86,7 +86,7 @@ final class AnonymizerTest {
     }
 
     @Test
-    void certificatesGetOtherKeysAndNamesAndKeepDatesAndChain() throws GeneralSecurityException {
+    void certificatesGetNewKeysAndNamesButKeepDatesAndChain() throws GeneralSecurityException {
         String output = Recording.named(Replay.PVE9).nodes().get("pve2").probes().entrySet().stream()
                 .filter(probe -> probe.getKey().startsWith("proxmox.certificates "))
                 .findFirst()

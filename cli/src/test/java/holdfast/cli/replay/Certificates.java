@@ -31,7 +31,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Issues the certificates of a recording again with other keys and names. Dates, key sizes and chains stay. */
+/** Reissues the certificates of a recording with new keys and names. Dates, key sizes and chains are preserved. */
 final class Certificates {
 
     private static final Pattern PEM = Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
@@ -41,6 +41,8 @@ final class Certificates {
     private final Map<SubjectPublicKeyInfo, KeyPair> replacements = new HashMap<>();
 
     /**
+     * Indexes the certificates of a recording.
+     *
      * @param text everything that was recorded
      * @param rename replaces the names and addresses in a text
      */

@@ -33,7 +33,7 @@ final class MutationTest {
     }
 
     @Test
-    void checkThatPassesOnNoRecordingIsMutatedInItsOwnTest(@TempDir Path directory) {
+    void checkThatPassesOnNoRecordingHasOwnMutationTest(@TempDir Path directory) {
         genuine(Replay.PVE9);
         List<String> passed = Replay.of(Replay.PVE9, directory)
                 .run("scan", "--format", "json")

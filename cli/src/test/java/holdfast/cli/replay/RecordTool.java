@@ -74,7 +74,7 @@ final class RecordTool {
                         .toList());
                 assertThat(run.code()).as("%s: %s", command, run.err()).isIn(0, 1, 3);
                 assertThat(nodes)
-                        .as("three nodes have to answer: %s%s", run.out(), run.err())
+                        .as("three nodes must respond: %s%s", run.out(), run.err())
                         .hasSize(3);
             }
             Recording original = new Recording(origin, started, nodes);

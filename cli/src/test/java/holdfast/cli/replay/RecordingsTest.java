@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The recordings match today's probes, and the checks find in them what was done to the nodes. */
+/** The recordings match the current probes, and the checks find the faults that were injected into the nodes. */
 final class RecordingsTest {
 
     @TempDir
@@ -22,7 +22,7 @@ final class RecordingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {Replay.PVE8, Replay.PVE8_FAULTY, Replay.PVE9, Replay.PVE9_FAULTY})
-    void recordingHasExactlyTheCurrentProbes(String name) {
+    void recordingHasExactlyCurrentProbes(String name) {
         Replay replay = Replay.of(name, directory);
         RecordTool.COMMANDS.forEach(command -> replay.run(command.split(" ")));
 
@@ -30,7 +30,7 @@ final class RecordingsTest {
         assertThat(recording.origin()).containsAnyOf("Proxmox VE " + name.charAt(3), "container lab");
         assertThat(recording.nodes().values())
                 .flatExtracting(node -> node.probes().keySet())
-                .as("probes that no command runs any more: record again with lab/record")
+                .as("probes that no command runs any longer: record again with lab/record")
                 .isSubsetOf(replay.used());
     }
 
@@ -48,7 +48,7 @@ final class RecordingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {Replay.PVE8, Replay.PVE9})
-    void healthyClusterHasNoFailureAndCanLoseANode(String name) {
+    void healthyClusterHasNoFailureAndCanLoseOneNode(String name) {
         Replay replay = Replay.of(name, directory);
 
         assertThat(replay.run("scan", "--format", "json").with("fail")).isEmpty();
@@ -57,7 +57,7 @@ final class RecordingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {Replay.PVE8_FAULTY, Replay.PVE9_FAULTY})
-    void everyPlantedFaultIsFound(String name) {
+    void everyInjectedFaultIsFound(String name) {
         Replay replay = Replay.of(name, directory);
 
         assertThat(replay.run("scan", "--format", "json").with("fail"))
@@ -73,7 +73,7 @@ final class RecordingsTest {
     }
 
     @Test
-    void changedProbeFailsAndSaysHowToRecordAgain() {
+    void changedProbeFailsWithRecordingInstructions() {
         Recording current = Recording.named(Replay.PVE9);
         NavigableMap<String, Recording.Node> nodes = new TreeMap<>();
         current.nodes().forEach((name, node) -> {

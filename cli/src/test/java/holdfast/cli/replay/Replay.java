@@ -68,7 +68,11 @@ public final class Replay implements Connector {
         only(recording.nodes().keySet().toArray(String[]::new));
     }
 
-    /** @param directory gets the inventory and the state directory */
+    /**
+     * Loads a recording.
+     *
+     * @param directory receives the inventory and the state directory
+     */
     public static Replay of(String name, Path directory) {
         return new Replay(name, Recording.named(name), directory);
     }
@@ -86,7 +90,7 @@ public final class Replay implements Connector {
         return program().run(words(words));
     }
 
-    /** The words with the option that names the inventory. */
+    /** Returns the arguments with the inventory option appended. */
     public String[] words(String... words) {
         List<String> all = new ArrayList<>(List.of(words));
         all.addAll(List.of("-i", inventory().toString()));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** A scan of a cluster with 200 users and 60 tokens names who it was told is at fault. */
+/** A scan of a cluster with 200 users and 60 tokens reports the accounts with injected faults. */
 @Tag("integration")
 final class AccessScanTest {
 
@@ -57,7 +57,7 @@ final class AccessScanTest {
             Map.entry(AccessFault.MAY_RAISE_OWN_RIGHTS, "access.self-elevation"),
             Map.entry(AccessFault.OUTSIDE_OF_TENANT, "access.tenant-isolation")));
 
-    /** Where each culprit is a line of the evidence, and nobody else is. */
+    /** Faults whose evidence has exactly one line per affected entry. */
     private static final Set<AccessFault> EXACT = EnumSet.of(
             AccessFault.ROOT_TOKEN,
             AccessFault.TOKEN_WITHOUT_SEPARATION,
@@ -75,7 +75,7 @@ final class AccessScanTest {
             AccessFault.NO_ACCESS_DEFEATED,
             AccessFault.OUTSIDE_OF_TENANT);
 
-    /** A command of holdfast's own that is advised can be typed as it stands, and shows no secret once more. */
+    /** A suggested holdfast command can be pasted as is, and does not repeat secrets. */
     private static void reachesTheSameNodes(PracticeCluster cluster) {
         Invocation screen = Invocation.of(
                 "scan",
@@ -86,7 +86,7 @@ final class AccessScanTest {
                 "-F",
                 cluster.sshConfig().toString(),
                 "-e",
-                "door_password=hunter2",
+                "db_password=hunter2",
                 "--checks",
                 "access.root-tokens");
         assertThat(screen.out().lines().filter(line -> line.contains("holdfast token trace")))
@@ -99,7 +99,7 @@ final class AccessScanTest {
     }
 
     @Test
-    void everyFaultIsFoundWhereItIs(@TempDir Path directory) throws IOException, InterruptedException {
+    void everyFaultIsFoundAndAttributed(@TempDir Path directory) throws IOException, InterruptedException {
         LargeAccess large = LargeAccess.at(Instant.now(), 8);
         StringBuilder policy = new StringBuilder(
                 "access: { administrators: [anna.admin@pve], enforced_realms: [pam, pve, corp, ads], unused_days: 5, tenants: [");
@@ -139,7 +139,7 @@ final class AccessScanTest {
                             .hasSameSizeAs(large.culprits(fault));
                 }
                 for (String culprit : large.culprits(fault)) {
-                    // Who is an administrator raises nothing; he is told as one.
+                    // An administrator has nothing to escalate to, and is reported as an administrator instead.
                     if (fault == AccessFault.MAY_RAISE_OWN_RIGHTS
                             && large.culprits(AccessFault.ADMINISTRATOR_ON_ROOT).contains(culprit)) {
                         continue;

@@ -10,13 +10,16 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 
 /**
- * The memory that a process has asked for, by JFR.
+ * The memory that a process allocated, according to JFR.
  *
- * @param bytes by the package of holdfast that asked, itself or through a library
+ * @param bytes by the holdfast package that allocated them, directly or through a library
  */
 record Allocations(Map<String, Long> bytes) {
 
-    /** The JVM's options for a recording. JFR tells each buffer that a thread takes: small ones make that nearly each byte. */
+    /**
+     * The JVM options for a recording. JFR reports each buffer that a thread allocates, so small buffers make the count
+     * nearly exact.
+     */
     static List<String> recordedTo(Path file) {
         return List.of(
                 "-XX:TLABSize=8k",
@@ -47,10 +50,10 @@ record Allocations(Map<String, Long> bytes) {
                 .filter(type -> type.startsWith("holdfast."))
                 .findFirst()
                 .map(type -> type.replaceFirst("\\.[A-Z].*", ""))
-                .orElse("libraries by themselves");
+                .orElse("libraries");
     }
 
-    /** What each further node took, against a scan that had so many fewer. */
+    /** The allocation per additional node, compared with a scan of {@code fewer} fewer nodes. */
     Allocations perNode(Allocations smaller, int fewer) {
         Map<String, Long> more = new HashMap<>(bytes);
         smaller.bytes.forEach((asker, size) -> more.merge(asker, -size, Long::sum));
@@ -62,7 +65,7 @@ record Allocations(Map<String, Long> bytes) {
         return bytes.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Where to look when it has become too much. */
+    /** The ten packages that allocate the most. */
     List<Map.Entry<String, Long>> largest() {
         return bytes.entrySet().stream()
                 .sorted(Map.Entry.<String, Long>comparingByValue().reversed())

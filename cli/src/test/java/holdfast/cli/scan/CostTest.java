@@ -21,23 +21,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a scan takes, counted: time depends on the machine, this does not. A limit in {@code cost.properties} is a tenth above what was
- * counted when it was set; who raises one says in his commit what for.
+ * Measures the cost of a scan in counts, which unlike time do not depend on the machine. Each limit in
+ * {@code cost.properties} is 10% above the count when it was set; a commit that raises one must give the reason.
  */
 @Tag("integration")
 @Tag("exhaustive")
 final class CostTest {
 
-    /** The most that do not take turns at their backup server. */
+    /** The largest cluster whose members query their backup server without taking turns. */
     private static final int NODES = 5;
 
     @Test
-    void aScanTakesNoMoreThanItDid(@TempDir Path directory) throws Exception {
+    void scanStaysWithinCostLimits(@TempDir Path directory) throws Exception {
         Map<String, Long> counted = new TreeMap<>();
         Allocations perNode;
         try (PracticeCluster cluster = PracticeCluster.start(NODES)) {
             overTheWire(cluster, directory, counted);
-            // In a run without JFR, which has classes of its own.
+            // Measured without JFR, which loads additional classes.
             counted.put("classes", scanAlone(cluster, List.of()));
             perNode = allocated(cluster, directory.resolve("all.jfr"))
                     .perNode(allocated(cluster, directory.resolve("one.jfr"), "-l", "pve1"), NODES - 1);
@@ -51,7 +51,7 @@ final class CostTest {
                         counted, perNode.largest())
                 .isEmpty();
         assertThat(counted)
-                .as("a limit that is far away holds nothing, and a scan that failed takes little")
+                .as("a limit far above the count is ineffective, and a failed scan costs little")
                 .allSatisfy(
                         (what, count) -> assertThat(2 * count).isGreaterThanOrEqualTo(limits().getOrDefault(what, 0L)));
         assertThat(limits().keySet()).isEqualTo(counted.keySet());
@@ -91,7 +91,7 @@ final class CostTest {
         return Allocations.read(recording);
     }
 
-    /** Scans in a JVM of its own with these options, and tells how many classes that loaded. */
+    /** Scans in a separate JVM with these options and returns the number of loaded classes. */
     private static long scanAlone(PracticeCluster cluster, List<String> options, String... more) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -101,7 +101,7 @@ final class CostTest {
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))));
         command.addAll(options);
         command.add(Counted.class.getName());
-        // One after the other: what one node has taught is there for the next, each time.
+        // Sequential, so that each node always reuses what was cached for the previous one.
         command.addAll(PracticeScan.words(cluster, "--store", "none", "-f", "1"));
         command.addAll(List.of(more));
         Process process = new ProcessBuilder(command)
@@ -112,7 +112,7 @@ final class CostTest {
                 .split(" ");
         assertThat(process.waitFor()).isZero();
         assertThat(words).as("exit code, classes").hasSize(2);
-        assertThat(words[0]).as("a busy machine may leave a question open").isIn("0", "3");
+        assertThat(words[0]).as("a result may be unknown on a busy machine").isIn("0", "3");
         return Long.parseLong(words[1]);
     }
 

@@ -8,7 +8,10 @@ import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 
-/** Runs the program in a process of its own, silently, and says its exit code and how many classes it loaded. */
+/**
+ * Runs the program in a separate process, discards its output, and prints the exit code and the number of loaded
+ * classes.
+ */
 final class Counted {
 
     private Counted() {}

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Stands between a client and a node, and counts what passes. */
+/** A TCP relay between a client and a node that counts the traffic. */
 final class CountingRelay implements AutoCloseable {
 
     private final ServerSocket door;
@@ -17,7 +17,7 @@ final class CountingRelay implements AutoCloseable {
 
     final AtomicInteger connections = new AtomicInteger();
 
-    /** How often the node was waited for: a client's bytes after the node's. */
+    /** How often the client sent data after receiving data from the node. */
     final AtomicInteger roundTrips = new AtomicInteger();
 
     final AtomicLong sent = new AtomicLong();
@@ -49,13 +49,13 @@ final class CountingRelay implements AutoCloseable {
                 });
                 carry(server, client, received, () -> turn.set(2));
             } catch (IOException e) {
-                // The test is over, or a node is.
+                // The test has ended, or the node has stopped.
             }
         }
     }
 
     private static void carry(Socket from, Socket to, AtomicLong bytes, Runnable turn) {
-        Thread.ofPlatform().daemon().name("relay-way").start(() -> {
+        Thread.ofPlatform().daemon().name("relay-copy").start(() -> {
             byte[] buffer = new byte[64 * 1024];
             try (from;
                     to;
@@ -67,7 +67,7 @@ final class CountingRelay implements AutoCloseable {
                     out.write(buffer, 0, length);
                 }
             } catch (IOException e) {
-                // One end has closed both.
+                // One side closed the connection.
             }
         });
     }

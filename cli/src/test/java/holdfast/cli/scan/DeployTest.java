@@ -20,7 +20,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The scripts of {@code deploy/} run as they are, and scan takes what they make of each machine's number. */
+/** The scripts in {@code deploy/} run unmodified, and scan accepts the shard that they derive from the job index. */
 final class DeployTest {
 
     private static final Path DEPLOY = Path.of("../deploy");
@@ -46,7 +46,7 @@ final class DeployTest {
                         .load(Files.readString(DEPLOY.resolve(file))));
     }
 
-    /** The exit code of a script, which leaves what it called holdfast with. */
+    /** Runs a script and returns its exit code. The arguments passed to holdfast are saved to a file. */
     private int run(String script, String... environment) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-e", "-c", script).directory(directory.toFile());
         Map<String, String> variables = new HashMap<>(
@@ -61,7 +61,7 @@ final class DeployTest {
         return process.exitValue();
     }
 
-    /** All of it is right but for the inventory, which is not here. */
+    /** Asserts that the arguments are valid, except for the inventory, which does not exist here. */
     private void scans(String shard, String round) throws IOException {
         List<String> words = Files.readAllLines(directory.resolve("words"));
         assertThat(words).startsWith("scan").containsSequence("--shard", shard).containsSequence("--round", round);

@@ -26,7 +26,7 @@ final class FreshClusterRealTest {
 
     @ParameterizedTest
     @EnumSource(Release.class)
-    void scanReportsTheDefaultsOfTheInstaller(Release release, @TempDir Path directory) {
+    void scanReportsInstallerDefaults(Release release, @TempDir Path directory) {
         Invocation run = new RealScan(SharedCluster.fresh(release), directory).as("ops");
 
         // The users and tokens of the image are those of a recording, not those of the installer.

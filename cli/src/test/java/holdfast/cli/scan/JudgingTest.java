@@ -31,12 +31,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Judging may fall behind the visits. */
+/** Evaluation may lag behind data collection. */
 final class JudgingTest {
 
     @CheckInfo(
-            title = "All nodes are visited meanwhile",
-            problem = "A visit waits for a verdict",
+            title = "Collection continues during evaluation",
+            problem = "Collection waits for evaluation",
             severity = Severity.LOW,
             references = {})
     private record Patient(CountDownLatch visits) implements Check.OfNode<NodeFacts> {
@@ -50,7 +50,7 @@ final class JudgingTest {
             try {
                 return visits.await(60, TimeUnit.SECONDS)
                         ? Verdict.pass("%s", facts.hostname())
-                        : Verdict.fail("waited in vain");
+                        : Verdict.fail("timed out");
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
@@ -58,7 +58,7 @@ final class JudgingTest {
     }
 
     @Test
-    void noVisitWaitsForAVerdictAndEachNodeGetsItsOwn() throws Exception {
+    void collectionDoesNotWaitForEvaluation() throws Exception {
         CountDownLatch visits = new CountDownLatch(3);
         Progress progress = (node, phase) -> {
             if (phase == Phase.DONE) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A scan asks no more at a time of what the members of a cluster share than that bears. */
+/** A scan limits the concurrent load on services that the members of a cluster share. */
 @Tag("integration")
 @Tag("exhaustive")
 final class LargeClusterTest extends OwnState {
@@ -23,7 +23,7 @@ final class LargeClusterTest extends OwnState {
         return PracticeScan.run(cluster, "--format", "json", "--checks", check);
     }
 
-    /** Has a program of a node do something else first. */
+    /** Prepends shell code to a program on a node. */
     private static void before(PracticeNode node, String program, String text) {
         node.file(program, "#!/bin/sh\n" + text + "\n" + node.read(program));
     }
@@ -47,7 +47,7 @@ final class LargeClusterTest extends OwnState {
     }
 
     @Test
-    void aSlowBackupServerIsAskedByFiveMembersOfEachClusterAtATime(@TempDir Path server) throws IOException {
+    void slowBackupServerIsQueriedByFiveMembersPerClusterAtOnce(@TempDir Path server) throws IOException {
         Path log = server.resolve("log");
         try (PracticeCluster fleet = PracticeCluster.fleet(7, 7)) {
             for (PracticeNode node : fleet.nodes()) {
@@ -73,19 +73,19 @@ final class LargeClusterTest extends OwnState {
     }
 
     @Test
-    void currentStorageFaultIsNotDatedByTheCachedDiskStatus() throws IOException {
+    void currentStorageFaultIsNotDatedByCachedDiskStatus() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             scan(cluster, "storage.redundancy");
             assertThat(scan(cluster, "storage.redundancy").out()).contains("(as of ");
             cluster.node(1).file("/state/df", "96\n");
             assertThat(scan(cluster, "storage.redundancy").out())
-                    .contains("/ is 96 % full")
+                    .contains("/ is 96% full")
                     .doesNotContain("(as of ");
         }
     }
 
     @Test
-    void fewMembersAndThoseWithoutAServerGetOneScript() throws IOException {
+    void smallClustersAndMembersWithoutServerGetOneScript() throws IOException {
         try (PracticeCluster fleet = PracticeCluster.fleet(5, 6)) {
             fleet.nodes().forEach(PracticeNode::record);
             fleet.nodes()
@@ -101,7 +101,7 @@ final class LargeClusterTest extends OwnState {
     }
 
     @Test
-    void aMemberThatABusySshdTurnsAwayComesAgain(@TempDir Path sshd) throws IOException {
+    void memberLoginRejectedByBusySshdIsRetried(@TempDir Path sshd) throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             before(cluster.node(1), "/bin/ssh", """
                     if mkdir %s/full 2>/dev/null; then
@@ -114,7 +114,7 @@ final class LargeClusterTest extends OwnState {
     }
 
     @Test
-    void oneThatIsAlwaysTurnedAwayFailsAndAFailedLoginIsNotRepeated(@TempDir Path sshd) throws IOException {
+    void persistentRejectionFailsAndFailedLoginIsNotRetried(@TempDir Path sshd) throws IOException {
         Path log = sshd.resolve("log");
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             before(

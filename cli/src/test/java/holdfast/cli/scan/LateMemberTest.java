@@ -11,17 +11,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** A cluster is judged as soon as it looks whole; who comes later counts all the same. */
+/** A cluster is evaluated as soon as it appears complete; a member that responds later is still included. */
 @Tag("integration")
 @Tag("exhaustive")
 final class LateMemberTest extends OwnState {
 
     @Test
-    void aRemovedMemberThatAnswersLastIsJudgedAsIfItHadBeenFirst() throws IOException {
+    void removedMemberGivesSameResultRegardlessOfResponseOrder() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.remove(cluster.node(3));
             JsonNode others = clusters(cluster, "-l", "pve1,pve2");
-            // One after the other: the first two are all that they know of.
+            // Sequential: the first two members list only each other.
             JsonNode late = clusters(cluster, "-f", "1");
             cluster.node(1).fault(new Fault.Slow(Duration.ofSeconds(3)));
             JsonNode early = clusters(cluster, "-f", "3");

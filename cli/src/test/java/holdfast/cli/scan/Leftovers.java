@@ -12,12 +12,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What this process holds at a moment.
+ * A snapshot of the resources that this process holds.
  *
- * @param threads by their names, virtual ones among them
- * @param sockets open ones, those that listen among them
+ * @param threads thread names, including virtual threads
+ * @param sockets open sockets, including listening ones
  * @param files all open files
- * @param processes that it has started, and these have
+ * @param processes all descendant processes
  */
 record Leftovers(List<String> threads, long sockets, long files, long processes) {
 
@@ -35,7 +35,7 @@ record Leftovers(List<String> threads, long sockets, long files, long processes)
                 ProcessHandle.current().descendants().count());
     }
 
-    /** Nothing but a dump lists virtual threads. */
+    /** Only a thread dump lists virtual threads. */
     private static List<String> threadNames() throws IOException {
         Path directory = Files.createTempDirectory("holdfast-threads").toAbsolutePath();
         Path dump = directory.resolve("dump.json");
@@ -53,7 +53,7 @@ record Leftovers(List<String> threads, long sockets, long files, long processes)
         }
     }
 
-    /** How many connections to these ports of this machine somebody still holds. */
+    /** Counts the open connections to these local ports. */
     static long connections(Set<Integer> ports) throws IOException {
         long held = 0;
         for (String table : List.of("/proc/self/net/tcp", "/proc/self/net/tcp6")) {
@@ -72,7 +72,7 @@ record Leftovers(List<String> threads, long sockets, long files, long processes)
         try {
             return Files.readSymbolicLink(link).toString();
         } catch (IOException e) {
-            // Closed in between, as the one that lists them is.
+            // Closed in the meantime, like the descriptor of the directory listing itself.
             return "";
         }
     }

@@ -10,21 +10,21 @@ import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Scan after scan in one process takes no more of it; {@code bench/storm} lets there be 200. */
+/** Repeated scans in one process do not leak resources; {@code bench/storm} runs 200. */
 @Tag("integration")
 @Tag("exhaustive")
 final class ManyScansTest extends OwnState {
 
     private static final int SCANS = Integer.getInteger("storm.scans", 20);
 
-    /** What Java loads and compiles by and by. */
+    /** Scans during which the JVM is still loading and compiling classes. */
     private static final int WARM_UP = SCANS / 4;
 
-    /** A scan of these nodes takes some megabytes: of what it needed, not a hundredth may stay. */
+    /** A scan of these nodes allocates several megabytes, of which less than 1% may be retained. */
     private static final long GROWTH = 30_000L * SCANS;
 
     @Test
-    void nothingGrows() throws IOException {
+    void repeatedScansLeakNothing() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.node(2).fault(new Fault.CutOff());
             cluster.node(3).fault(new Fault.DropAfter(60));
@@ -41,7 +41,7 @@ final class ManyScansTest extends OwnState {
             long grown = heap() - heap;
             Leftovers after = Leftovers.now();
             assertThat(grown).as("bytes of heap in %d scans", SCANS - WARM_UP).isLessThan(GROWTH);
-            // One or two may still be on their way out.
+            // A few may still be shutting down.
             assertThat(after.threads()).hasSizeLessThan(before.threads().size() + 5);
             assertThat(after.files()).as("open files").isLessThan(before.files() + 5);
         }
@@ -52,7 +52,7 @@ final class ManyScansTest extends OwnState {
                 .hasSize(3);
     }
 
-    /** What is in use once all that nobody needs is gone. */
+    /** The heap in use after garbage collection. */
     private static long heap() {
         System.gc();
         System.gc();

@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** A scan of practice nodes. */
+/** Runs a scan of simulated nodes. */
 final class PracticeScan {
 
     private PracticeScan() {}
 
-    /** Its command line. */
+    /** Returns the command line. */
     static List<String> words(PracticeCluster cluster, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 "scan",

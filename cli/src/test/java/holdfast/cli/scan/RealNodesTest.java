@@ -64,10 +64,10 @@ class RealNodesTest {
         assertThat(run.code()).isZero();
     }
 
-    /** They are most of what a scan costs a node (bench/README.md). */
+    /** Process starts are most of a scan's cost on a node (bench/README.md). */
     @Test
     @Tag("exhaustive")
-    void aScanStartsFewProcesses() {
+    void scanStartsFewProcesses() {
         RealScan scans = new RealScan(cluster, directory);
         // The first scan fills the cache of expensive probes.
         assertThat(scans.as("ops", "-l", "pve1").code()).isZero();
@@ -90,7 +90,7 @@ class RealNodesTest {
 
     @Test
     @Tag("exhaustive")
-    void knownFaultsAreFoundAndNothingElse() {
+    void exactlyInjectedFaultsAreFound() {
         node(1).allowPasswordLogin();
         node(1).allowRootPasswordFrom("198.51.100.0/24");
         node(2).stopFirewallService();
@@ -110,12 +110,12 @@ class RealNodesTest {
                         "pve2 certificate.expiry",
                         "pve3 time.synchronized",
                         "pve3 pveproxy.listening",
-                        // What sits on the port takes old clients, too.
+                        // The process that occupies the port also accepts old TLS versions.
                         "pve3 pveproxy.tls");
         assertThat(run.with("unknown")).isEmpty();
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.message("pve1", "sshd.password-authentication"))
-                .contains("PasswordAuthentication yes, /etc/ssh/sshd_config.d/00-a-old-habits.conf:1");
+                .contains("PasswordAuthentication yes is set in /etc/ssh/sshd_config.d/00-a-old-habits.conf:1");
         assertThat(run.message("pve1", "sshd.root-login"))
                 .contains("with a password", "198.51.100.", "/etc/ssh/sshd_config.d/99-legacy.conf:2");
         assertThat(run.message("pve3", "pveproxy.listening")).contains("openssl");
@@ -123,7 +123,7 @@ class RealNodesTest {
 
     @Test
     @Tag("exhaustive")
-    void whatHidesFromAFirstLookAtSshdsFilesIsFound() {
+    void obscureSshdMatchAndIncludeRulesAreFound() {
         RealNode node = node(2);
         String open = " PermitRootLogin yes\n PasswordAuthentication yes\n";
         String drop = "/etc/ssh/sshd_config.d/zz-hidden.conf";
@@ -147,7 +147,7 @@ class RealNodesTest {
 
     @Test
     @Tag("exhaustive")
-    void whoMustAlwaysGetInIsAskedAbout() {
+    void breakGlassUsersAreVerified() {
         String check = "pve2 sshd.break-glass";
         assertThat(breakGlass("ops").with("pass")).containsExactly(check);
         assertThat(breakGlass("root").message("pve2", "sshd.break-glass"))
@@ -165,26 +165,26 @@ class RealNodesTest {
         node(2).sh("echo 'rescue ALL=(ALL) NOPASSWD: ALL, PASSWD: ALL' >/etc/sudoers.d/rescue");
         assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
                 .contains("sudo requires the user's password, but none is set");
-        // Debian's sshd lets a group of the owner alone write.
+        // Debian's sshd allows group write access if the owner is the group's only member.
         node(2).sh(
                         "echo 'rescue ALL=(ALL) NOPASSWD: /usr/bin/id, ALL' >/etc/sudoers.d/rescue; chmod 775 /home/rescue/.ssh");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
                 .startsWith("ops, rescue can log in with a key and become root, verified by a login");
         node(2).sh("echo 'account required pam_succeed_if.so user != rescue' >>/etc/pam.d/sshd");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .startsWith("rescue: sshd refused a login with a listed key");
+                .startsWith("rescue: sshd rejected a login with an authorized key");
         node(2).sh("sed -i '$d' /etc/pam.d/sshd");
         assertThat(scan("rescue", "--checks", "time.synchronized", "-l", "pve2").with("pass"))
                 .hasSize(1);
         node(2).sh("sed -i 's/^/command=\"true\" /' /home/rescue/.ssh/authorized_keys");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .startsWith("rescue: sshd accepts none of its keys: command= replaces the shell");
+                .startsWith("rescue: sshd accepts none of the user's keys: command= replaces the shell");
         node(2).sh("chown root /home/rescue/.ssh/authorized_keys");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
                 .startsWith("rescue: the user cannot read the key file /home/rescue/.ssh/authorized_keys");
         node(2).sh("chown rescue /home/rescue/.ssh/authorized_keys; chmod 777 /home/rescue/.ssh; usermod -e 1 rescue");
         assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
-                .contains("nobody is left", "expired", "others may write to /home/rescue/.ssh");
+                .contains("no break-glass user can log in", "expired", "other users can write to /home/rescue/.ssh");
     }
 
     private Invocation breakGlass(String users) {
@@ -200,7 +200,7 @@ class RealNodesTest {
 
     @Test
     @Tag("exhaustive")
-    void quorumIsTheClustersOwnWord() {
+    void quorumResultsFollowCorosync() {
         node(3).stopCorosync();
         node(1).await("two of three", "corosync-quorumtool -s | grep -q 'Total votes: *2'");
         Invocation degraded = scan("ops", "--checks", "cluster.*");
@@ -209,7 +209,7 @@ class RealNodesTest {
                         "cluster lab cluster.margin", "cluster lab cluster.quorum", "cluster lab cluster.votes");
         assertThat(degraded.message("lab", "cluster.quorum")).contains("corosync is stopped on pve3");
         assertThat(degraded.message("lab", "cluster.votes")).contains("only 2 of 3 votes", "pve3 is missing");
-        assertThat(degraded.message("lab", "cluster.margin")).contains("may lose only 0 votes");
+        assertThat(degraded.message("lab", "cluster.margin")).contains("has 0 spare votes");
         assertThat(degraded.with("unknown")).contains("cluster lab cluster.partition");
 
         node(2).stopCorosync();
@@ -229,36 +229,37 @@ class RealNodesTest {
         node(1).awaitQuorate();
         Invocation forced = scan("ops", "--checks", "cluster.votes", "-l", "pve1");
         assertThat(forced.message("lab", "cluster.votes"))
-                .contains("expects 1 votes where 3 are configured", "pvecm expected");
+                .contains("expects 1 vote, but 3 are configured", "pvecm expected");
     }
 
     @Test
     @Tag("exhaustive")
-    void aSplitClusterIsSeenFromBothSides() {
+    void splitClusterIsReportedFromBothSides() {
         cluster.partition(node(3));
         node(3).awaitNotQuorate();
         node(1).await("two of three", "corosync-quorumtool -s | grep -q 'Total votes: *2'");
         Invocation run = scan("ops", "--checks", "cluster.*");
-        assertThat(run.message("lab", "cluster.quorum")).contains("pve3 has no quorum while others have");
+        assertThat(run.message("lab", "cluster.quorum"))
+                .contains("quorum is lost on pve3 but not on the other members");
         assertThat(run.message("lab", "cluster.partition"))
                 .contains("pve1, pve2 see pve1, pve2 (ring ", "pve3 sees pve3 (ring ");
     }
 
     @Test
     @Tag("exhaustive")
-    void aHungClusterFileSystemCostsItsChecksAndNothingElse() {
+    void hungClusterFileSystemAffectsOnlyDependentChecks() {
         node(2).hangClusterFiles();
         Invocation run = scan("ops");
         assertThat(run.with("unknown"))
                 .as(run.out())
                 .contains("pve2 firewall.enabled", "pve2 certificate.expiry", "pve2 certificate.served");
-        // Root's keys lie there: no other member gets in.
+        // Root's keys are stored there, so no other member can log in.
         assertThat(run.with("fail"))
                 .as(run.out())
                 .allMatch(finding -> finding.startsWith("pve2 ") || finding.equals("cluster lab cluster.member-login"));
         assertThat(run.with("pass"))
                 .contains("pve2 sshd.password-authentication", "pve2 time.synchronized", "pve1 firewall.enabled");
-        // corosync answers, but pmxcfs on one member does not: no time to touch this cluster.
+        // corosync responds, but pmxcfs on one member does not, so the cluster is not safe to change.
         assertThat(run.with("unknown")).contains("cluster lab cluster.config", "cluster lab cluster.quorum");
         assertThat(run.with("pass"))
                 .contains(
@@ -273,18 +274,18 @@ class RealNodesTest {
 
     @Test
     @Tag("exhaustive")
-    void whatIsSwitchedOffInTheFirewallIsNamed() {
+    void disabledFirewallSettingIsNamed() {
         node(1).disableHostFirewall();
         node(2).useNftables();
         Invocation run = scan("ops", "--checks", "firewall.enabled");
         assertThat(run.with("fail")).as(run.out()).containsExactly("pve1 firewall.enabled");
-        assertThat(run.message("pve1", "firewall.enabled")).contains("host.fw says enable: 0");
+        assertThat(run.message("pve1", "firewall.enabled")).contains("host.fw sets enable: 0");
         assertThat(run.message("pve2", "firewall.enabled")).contains("nftables");
     }
 
     @Test
     @Tag("exhaustive")
-    void aFileThatSshdHasNotReadIsNoPass() {
+    void configNotLoadedBySshdMakesResultUnknown() {
         try {
             node(1).writeFile("/etc/ssh/sshd_config.d/00-c-late.conf", "# touched\n");
             node(1).sh("touch -d '+5 seconds' /etc/ssh/sshd_config.d/00-c-late.conf");
@@ -305,13 +306,13 @@ class RealNodesTest {
 
     @Test
     @Tag("exhaustive")
-    void eachWayToBecomeRootWorksOrSaysWhatToDo() {
+    void everyBecomeMethodWorksOrGivesAdvice() {
         assertThat(scan("noisy", "-t", "sshd").with("pass")).hasSize(3 * 5);
 
         Invocation asks = scan("carl", "-t", "sshd", "-l", "pve1");
         assertThat(asks.code()).isEqualTo(3);
         assertThat(asks.json().get("nodes").get(0).get("error").get("message").asString())
-                .contains("sudo asks carl for a password: use -K");
+                .contains("missing sudo password for carl: use -K");
 
         Invocation mayNot = scan("plain", "-t", "sshd", "-l", "pve1");
         assertThat(mayNot.code()).isEqualTo(3);
@@ -321,14 +322,14 @@ class RealNodesTest {
 
     @Test
     @Tag("exhaustive")
-    void thePasswordForSudoGoesInOnStandardInputOnly() throws Exception {
+    void sudoPasswordIsSentOnlyOnStandardInput() throws Exception {
         Secret right = Secret.of(cluster.keys().carlPassword().toCharArray());
         assertThat(visitAsCarl(right).state()).isEqualTo(NodeResult.State.OK);
         assertThat(node(1).sh("journalctl -o cat --no-pager"))
                 .doesNotContain(cluster.keys().carlPassword());
 
         NodeResult wrong = visitAsCarl(Secret.of("wrong".toCharArray()));
-        assertThat(wrong.error().orElseThrow().message()).contains("did not accept the password of carl");
+        assertThat(wrong.error().orElseThrow().message()).contains("incorrect sudo password for carl");
     }
 
     private NodeResult visitAsCarl(Secret password) throws Exception {
@@ -360,8 +361,8 @@ class RealNodesTest {
 
     @Test
     @Tag("exhaustive")
-    void aNodeThatIsLostInMidScanIsNamedAndTheOthersAreJudged() {
-        // The node's answers take three seconds: long enough to cut it off while they are being collected.
+    void nodeLostDuringScanIsReportedAndOthersAreEvaluated() {
+        // The node takes three seconds to respond, long enough to disconnect it during collection.
         node(3).writeFile("/root/cut", """
                 until ls -d /run/holdfast.*; do sleep 0.02; done
                 nft -f - <<'NFT'

@@ -29,12 +29,12 @@ class RealPve9Test {
 
     @Test
     @Tag("exhaustive")
-    void aClusterOfTwoIsCleanButForItsMargin() {
+    void twoNodeClusterFailsOnlyMarginCheck() {
         try (RealCluster cluster = RealCluster.start(2, Release.TRIXIE)) {
             cluster.harden();
             Invocation run = new RealScan(cluster, directory).as("ops");
             assertThat(run.with("fail")).as(run.out()).containsExactly("cluster lab cluster.margin");
-            assertThat(run.message("lab", "cluster.margin")).contains("may lose only 0 votes");
+            assertThat(run.message("lab", "cluster.margin")).contains("has 0 spare votes");
             assertThat(run.with("unknown")).as(run.out()).isEmpty();
             assertThat(run.json()
                             .get("nodes")
@@ -51,18 +51,18 @@ class RealPve9Test {
                     .as(broken.out())
                     .containsExactlyInAnyOrder(
                             "pve1 certificate.expiry", "pve1 pveproxy.listening", "pve2 certificate.served");
-            assertThat(broken.message("pve1", "pveproxy.listening")).contains("TLS does not finish");
+            assertThat(broken.message("pve1", "pveproxy.listening")).contains("the TLS handshake does not complete");
             assertThat(broken.message("pve1", "certificate.expiry")).contains("pveproxy-ssl.pem");
         }
     }
 
     @Test
     @Tag("exhaustive")
-    void aFreshStandaloneNodeIsAsTheInstallerLeavesIt() {
+    void freshStandaloneNodeHasInstallerDefaults() {
         try (RealCluster cluster = RealCluster.standalone(1, Release.TRIXIE)) {
             RealNode node = cluster.nodes().get(0);
             Invocation run = new RealScan(cluster, directory).as("root");
-            // Its users and tokens are a recording's, not an installer's.
+            // The users and tokens come from a recording, not from the installer.
             assertThat(run.with("fail"))
                     .as(run.out())
                     .filteredOn(finding -> !finding.startsWith("pve1 access."))
@@ -70,7 +70,7 @@ class RealPve9Test {
                             "pve1 backup.cluster-config",
                             "pve1 firewall.enabled",
                             "pve1 firewall.exposure",
-                            // Its image has a user with sudo whom no policy names.
+                            // The image has a sudo user that the policy does not list.
                             "pve1 host.privileged-users",
                             "pve1 sshd.crypto",
                             "pve1 sshd.password-authentication",
@@ -82,7 +82,7 @@ class RealPve9Test {
                             finding -> finding.matches(
                                     "pve1 (cluster[.].*|backup.(encryption|guests|script)|ha.fencing|certificate.renewal|time.skew|sshd.break-glass|network.guest-separation)"));
             assertThat(run.message("pve1", "sshd.root-login"))
-                    .contains("with a password from anywhere: PermitRootLogin yes, /etc/ssh/sshd_config:");
+                    .contains("with a password from any address: PermitRootLogin yes is set in /etc/ssh/sshd_config:");
             node.sh("dpkg --purge --force-all pve-manager >/dev/null");
             Invocation plain = new RealScan(cluster, directory).as("root");
             assertThat(plain.with("skip"))

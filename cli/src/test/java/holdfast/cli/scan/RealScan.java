@@ -18,14 +18,14 @@ record RealScan(RealCluster cluster, Path directory) {
         return under("", user, more);
     }
 
-    /** With more in its policy. */
+    /** Like {@link #as}, with additional policy rules. */
     Invocation under(String rules, String user, String... more) {
         try {
             Path inventory = Files.writeString(directory.resolve(user + ".yml"), cluster.inventory(user));
             Path config = Files.writeString(
                     directory.resolve("ssh_config"),
                     "Host *\n  UserKnownHostsFile %s\n  IdentityAgent none\n".formatted(cluster.knownHosts()));
-            // A loaded machine measures clocks badly; that they can be told apart is tested elsewhere.
+            // Clock measurements are imprecise under load; skew detection is tested elsewhere.
             Path policy = Files.writeString(
                     directory.resolve("policy.yml"),
                     "time: { max_skew_ms: 20000 }\nhost: { root_users: [carl, noisy] }\n" + rules);

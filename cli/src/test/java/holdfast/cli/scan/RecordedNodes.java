@@ -35,15 +35,14 @@ import org.apache.sshd.server.command.Command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thousands of nodes that answer at once, for what is asked of a whole fleet: one server for all addresses of
- * 127.0.0.0/8, which says what the members of a practice cluster said to a scan before. As many addresses in a row are a
- * cluster of their own.
+ * Simulates thousands of nodes for fleet tests. One server handles all of 127.0.0.0/8 and replays the responses of a
+ * simulated cluster to an earlier scan. Consecutive addresses form clusters of that size.
  */
 final class RecordedNodes implements AutoCloseable {
 
     private static final Pattern NONCE = Pattern.compile("N=(\\S+)");
     private static final Pattern CLOCK = Pattern.compile("( hello 0 )\\S+");
-    /** As long as a machine-id: sizes are told before the data, so all has to stay as long as it was. */
+    /** As long as a machine-id: sizes precede the data, so replacements must preserve the length. */
     private static final String MACHINE = "m".repeat(32);
 
     private final List<String> answers;
@@ -56,7 +55,7 @@ final class RecordedNodes implements AutoCloseable {
         this.directory = directory;
         KeyPair hostKey = PracticeNode.newKey();
         server = SshServer.setUpDefaultServer();
-        // All of 127.0.0.0/8; who comes from elsewhere is sent away.
+        // Needed to cover all of 127.0.0.0/8; connections to other addresses are closed.
         server.setHost("0.0.0.0");
         server.setPort(0);
         server.setKeyPairProvider(KeyPairProvider.wrap(hostKey));
@@ -93,9 +92,11 @@ final class RecordedNodes implements AutoCloseable {
     }
 
     /**
+     * Records a cluster and starts the server.
+     *
      * @param directory where {@code ssh_config} and the key are written
-     * @param members how many each cluster has
-     * @param checks what scans will ask at most
+     * @param members the number of members per cluster
+     * @param checks all checks that later scans may run
      */
     static RecordedNodes start(Path directory, int members, String checks) throws IOException {
         List<String> answers = new ArrayList<>();
@@ -134,14 +135,14 @@ final class RecordedNodes implements AutoCloseable {
         return matcher.group(1);
     }
 
-    /** The addresses of so many nodes. */
+    /** Returns the addresses of {@code count} nodes. */
     static List<String> addresses(int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> "127.%d.%d.%d".formatted(1 + i / 62_500, 1 + i / 250 % 250, 1 + i % 250))
                 .toList();
     }
 
-    /** An inventory of them. */
+    /** Writes an inventory of {@code count} nodes. */
     Path inventory(int count, boolean grouped) throws IOException {
         StringBuilder text = new StringBuilder(grouped ? "" : "[all]\n");
         List<String> addresses = addresses(count);
@@ -153,7 +154,7 @@ final class RecordedNodes implements AutoCloseable {
         return Files.writeString(directory.resolve("fleet.ini"), text);
     }
 
-    /** How often each address was asked. */
+    /** How often each address was queried. */
     Map<String, AtomicInteger> visits() {
         return visits;
     }
@@ -179,7 +180,7 @@ final class RecordedNodes implements AutoCloseable {
         return "%d.%09d".formatted(now.getEpochSecond(), now.getNano());
     }
 
-    /** Says what was recorded, once the whole script is there. */
+    /** Sends the recorded response after reading the entire script. */
     private static final class Replay implements Command {
         private final RecordedNodes nodes;
         private @Nullable InputStream in;
@@ -222,7 +223,7 @@ final class RecordedNodes implements AutoCloseable {
                     String address = ((InetSocketAddress) local(channel.getSession()))
                             .getAddress()
                             .getHostAddress();
-                    // One line alone asks for the clock once more.
+                    // A single line is a repeated clock query.
                     String answer = input.indexOf('\n') == input.length() - 1
                             ? input.strip() + " " + clock() + "\n"
                             : nodes.answer(address, nonce(input));
@@ -230,7 +231,7 @@ final class RecordedNodes implements AutoCloseable {
                     stdout.flush();
                     exit.onExit(0);
                 } catch (IOException e) {
-                    exit.onExit(255, "the client is gone");
+                    exit.onExit(255, "the client disconnected");
                 }
             });
         }
@@ -244,7 +245,10 @@ final class RecordedNodes implements AutoCloseable {
         server.stop(true);
     }
 
-    /** For {@code bench/shards}: until the process that started it ends. Arguments: a directory, how many nodes, the checks. */
+    /**
+     * For {@code bench/shards}: runs until the parent process exits. Arguments: a directory, the number of nodes, the
+     * checks.
+     */
     public static void main(String[] args) throws IOException {
         try (RecordedNodes nodes = start(Path.of(args[0]), 5, args[2])) {
             nodes.inventory(Integer.parseInt(args[1]), true);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** The members' logs forget who was there; the history does not. */
+/** The history retains account activity after the members' logs have been rotated. */
 @Tag("integration")
 final class RememberedUseTest {
 
@@ -53,7 +53,7 @@ final class RememberedUseTest {
     }
 
     @Test
-    void aUseThatTheLogsForgotCountsUntilItIsTooLongAgo(@TempDir Path directory) throws IOException {
+    void useMissingFromLogsCountsUntilItExpires(@TempDir Path directory) throws IOException {
         Path policy = Files.writeString(directory.resolve("policy.yml"), "access: { unused_days: 6 }\n");
         String store = directory.resolve("history.db").toString();
         try (PracticeCluster cluster = PracticeCluster.start(2)) {

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** What goes to a node and back when it has been asked before, and that no verdict is another for it. */
+/** What a repeated scan exchanges with a node, and that its results are the same. */
 @Tag("integration")
 final class ScanAgainTest extends OwnState {
 
     private static final String CHECK = "sshd.password-authentication";
 
-    /** A line of sshd's answer. */
+    /** A line of sshd's output. */
     private static final String SAID = "passwordauthentication no";
 
     private static JsonNode finding(PracticeCluster cluster, String... more) {
@@ -36,7 +36,7 @@ final class ScanAgainTest extends OwnState {
     }
 
     @Test
-    void repeatedScanReportsTheSameFindingUntilTheNodeChanges() throws IOException {
+    void repeatedScanReportsSameFindingUntilNodeChanges() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             PracticeNode node = cluster.node(1).record();
             JsonNode first = finding(cluster);
@@ -45,7 +45,7 @@ final class ScanAgainTest extends OwnState {
             assertThat(last(node).line()).contains("gzip");
             assertThat(last(node).printed()).contains(SAID);
 
-            // A scan of other checks in between forgets nothing, and time that passes changes nothing.
+            // Neither a scan of other checks nor elapsed time changes the finding.
             PracticeScan.report(cluster, "time.synchronized");
             node.file("/proc/uptime", "100000.50 190001.00\n");
             assertThat(finding(cluster)).isEqualTo(first);
@@ -59,7 +59,7 @@ final class ScanAgainTest extends OwnState {
     }
 
     @Test
-    void aNodeWithoutGzipIsReadAllTheSame() throws IOException {
+    void nodeWithoutGzipIsStillScanned() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             JsonNode first = finding(cluster);
             PracticeNode node = cluster.node(1).without("/bin/gzip").record();
@@ -71,7 +71,7 @@ final class ScanAgainTest extends OwnState {
     }
 
     @Test
-    void theFixThatADeepScanSuggestsIsOneThatRuns() throws IOException {
+    void fixSuggestedByDeepScanOmitsDeepOption() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1).file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPasswordAuthentication yes\n");
             Invocation run = PracticeScan.run(cluster, "--deep", "--checks", CHECK);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code scan --discover}: the inventory against what embedded clusters say of their members. */
+/** {@code scan --discover} compares the inventory with the member lists of simulated clusters. */
 @Tag("integration")
 @Tag("exhaustive")
 final class ScanDiscoverTest {
@@ -49,45 +49,46 @@ final class ScanDiscoverTest {
     }
 
     @Test
-    void anInventoryThatIsWholeSaysSo() throws IOException {
+    void completeInventoryIsConfirmed() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             Invocation run = scan(cluster, cluster.inventory(), "--discover");
-            assertThat(run.out()).contains("discovery: the inventory has every member of 1 cluster");
+            assertThat(run.out()).contains("discovery: the inventory contains all members of 1 cluster");
             assertThat(run.code()).as(run.out()).isZero();
             Invocation some = scan(cluster, cluster.inventory(), "--discover", "-l", "pve1");
-            assertThat(some.code()).as("the whole inventory counts, not -l").isZero();
+            assertThat(some.code())
+                    .as("the entire inventory counts, regardless of -l")
+                    .isZero();
             Invocation without = scan(cluster, cluster.inventory(), "--format", "json");
             assertThat(without.json().has("discovery")).isFalse();
         }
     }
 
     @Test
-    void aMemberThatIsNotInTheInventoryIsReported() throws IOException {
+    void memberMissingFromInventoryIsReported() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             Path two = inventory(cluster, "pve3");
             Invocation run = scan(cluster, two, "--discover");
             assertThat(run.code()).isEqualTo(1);
             assertThat(run.out())
                     .contains(
-                            "discovery: inventory and member lists of 1 cluster differ", "✗ pve3  not in the inventory")
+                            "discovery: the inventory does not match the membership of 1 cluster",
+                            "✗ pve3  not in the inventory")
                     .contains("member of cluster practice at 192.0.2.13, according to pve1, pve2");
             Invocation report = ScanTest.valid(scan(cluster, two, "--discover", "--format", "json"));
             var missing = report.json().get("discovery").get("notInInventory");
             assertThat(missing).hasSize(1);
             assertThat(missing.get(0).get("member").asString()).isEqualTo("pve3");
-            assertThat(scan(cluster, two).code())
-                    .as("only where it was asked for")
-                    .isZero();
+            assertThat(scan(cluster, two).code()).as("only with --discover").isZero();
             assertThat(scan(cluster, two, "--discover", "--fail-on", "critical").code())
                     .isEqualTo(1);
         }
     }
 
     @Test
-    void hostsThatTheirClusterDoesNotKnowAreReported() throws IOException {
+    void hostsUnknownToTheirClusterAreReported() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(4)) {
             for (int i = 1; i <= 3; i++) {
-                // pvecm delnode pve4, which was switched off then.
+                // As after pvecm delnode pve4 while pve4 was powered off.
                 cluster.node(i)
                         .file(
                                 "/etc/corosync/corosync.conf",
@@ -115,7 +116,7 @@ final class ScanDiscoverTest {
     }
 
     @Test
-    void aHostThatIsNeitherReachableNorListedIsReportedAndThreeWins() throws IOException {
+    void unreachableUnlistedHostIsReportedWithExitCode3() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             Path more = Files.writeString(
                     directory.resolve("hosts.yml"),
@@ -127,17 +128,17 @@ final class ScanDiscoverTest {
     }
 
     @Test
-    void whatCannotBeToldIsNoAgreement() throws IOException {
+    void unknownMembershipIsNotMatch() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             cluster.node(2).file("/etc/corosync/corosync.conf", "totem {\n");
             Invocation run = scan(cluster, cluster.inventory(), "--discover");
             assertThat(run.code()).isEqualTo(3);
-            assertThat(run.out()).contains("? pve2  its cluster unknown");
+            assertThat(run.out()).contains("? pve2  cluster membership unknown");
         }
     }
 
     @Test
-    void hostileNamesStayOnTheirLine() throws IOException {
+    void hostileNamesAreEscaped() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             cluster.node(1)
                     .file(

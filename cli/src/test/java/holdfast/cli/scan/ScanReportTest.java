@@ -33,14 +33,14 @@ final class ScanReportTest {
     private static String withoutTimes(String json) {
         return json.replaceAll("\"(id|startedAt|finishedAt)\" : \"[^\"]*\"", "\"$1\" : \"…\"")
                 .replaceAll("\"durationMs\" : \\d+", "\"durationMs\" : 0")
-                // How far two clocks are apart is measured, not known.
+                // The clock skew is measured, so it varies.
                 .replaceAll("agree to [^\"]*", "agree")
-                // What is asked once a day says so the second time.
+                // The second scan marks results that come from the daily cache.
                 .replaceAll(" \\(as of [^)]*\\)", "");
     }
 
     @Test
-    void twoReportsOfTheSameStateAreTheSame() {
+    void reportsOfSameStateAreIdentical() {
         Replay cluster = Replay.of(Replay.PVE9, state).fault("pve1", "sshd.");
         String first = withoutTimes(report(cluster).out());
         String second = withoutTimes(report(cluster).out());
@@ -49,7 +49,7 @@ final class ScanReportTest {
     }
 
     @Test
-    void theReportOnDiskIsTheOneOnTheScreen(@TempDir Path directory) throws IOException {
+    void reportFileMatchesStandardOutput(@TempDir Path directory) throws IOException {
         Replay cluster = Replay.of(Replay.PVE9, state);
         Path file = directory.resolve("scan.json");
         Invocation run = report(cluster, "--report", "json=" + file, "--checks", "sshd.*");
@@ -60,7 +60,7 @@ final class ScanReportTest {
     }
 
     @Test
-    void theThresholdDecidesBetweenZeroAndOne() {
+    void failOnThresholdDeterminesExitCode() {
         Replay cluster = Replay.of(Replay.PVE9, state)
                 .fault("pve1", "access.")
                 .fault("pve2", "access.")
@@ -80,7 +80,7 @@ final class ScanReportTest {
     }
 
     @Test
-    void whatCannotBeToldOutranksAFinding() {
+    void unknownResultTakesPrecedenceOverFinding() {
         Replay cluster = Replay.of(Replay.PVE9, state).fault("pve1", "sshd.");
         cluster.down("pve2");
         assertThat(scan(cluster, "--checks", "sshd.*").code()).isEqualTo(3);
@@ -88,7 +88,7 @@ final class ScanReportTest {
     }
 
     @Test
-    void aWaivedFindingIsShownAndDoesNotCount(@TempDir Path directory) throws IOException {
+    void waivedFindingIsShownAndDoesNotFail(@TempDir Path directory) throws IOException {
         Path policy = Files.writeString(directory.resolve("policy.yml"), """
                 waivers:
                   - check: sshd.*
@@ -104,9 +104,9 @@ final class ScanReportTest {
         assertThat(run.code()).isZero();
     }
 
-    /** No quiet success: a promise that was not kept is a failure whatever {@code --fail-on} says. */
+    /** An expired waiver is a failure regardless of {@code --fail-on}. */
     @Test
-    void aWaiverThatHasExpiredFailsLoudly(@TempDir Path directory) throws IOException {
+    void expiredWaiverFailsScan(@TempDir Path directory) throws IOException {
         Path policy = Files.writeString(directory.resolve("policy.yml"), """
                 waivers:
                   - check: sshd.password-authentication
@@ -131,11 +131,11 @@ final class ScanReportTest {
         assertThat(report.at("/summary/failBeforeWaivers").asInt()).isEqualTo(1);
         assertThat(report.at("/summary/waiverExpired").asInt()).isEqualTo(1);
         assertThat(report.at("/waivers/0/state").asString()).isEqualTo("expired");
-        assertThat(report.at("/waivers/0/message").asString()).contains("2026-01-31", "have ops renew it");
+        assertThat(report.at("/waivers/0/message").asString()).contains("2026-01-31", "have ops renew the waiver");
     }
 
     @Test
-    void waiversThatAcceptNothingAreReported(@TempDir Path directory) throws IOException {
+    void unusedWaiversAreReported(@TempDir Path directory) throws IOException {
         Path policy = Files.writeString(directory.resolve("policy.yml"), """
                 waivers:
                   - {check: sshd.*, nodes: [pve1], reason: r, owner: ops, expires: 2999-12-31}
@@ -150,7 +150,7 @@ final class ScanReportTest {
         run.json()
                 .path("waivers")
                 .forEach(waiver -> states.add(waiver.path("state").asString()));
-        // The last one is about a check that was not asked this time: nothing is known of it.
+        // The last waiver is for a check that did not run, so its state is unknown.
         assertThat(states).containsExactly("used", "unneeded", "unmatched", "unmatched", "untold");
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Scans that are stored, approved, compared and told, on recorded nodes that change between them. */
+/** Storing, approving and comparing scans, and sending notifications, on recorded nodes that change between scans. */
 class ScanSinceTest extends OwnState {
 
     private static final String CHECKS = "sshd.*,firewall.enabled,time.synchronized,cluster.quorum";
@@ -61,11 +61,11 @@ class ScanSinceTest extends OwnState {
     }
 
     @Test
-    void aScanTellsWhatHasChangedSinceTheLastOne() {
+    void scanReportsChangesSinceLastRun() {
         Invocation first = scan("--since", "last");
         assertThat(first.err()).contains("no earlier run");
         assertThat(first.code()).isZero();
-        assertThat(scan("--since", "last").out()).contains("since the last run").contains("nothing has changed");
+        assertThat(scan("--since", "last").out()).contains("since the last run").contains(": no changes");
         stopFirewall();
         Invocation worse = scan("--since", "last");
         assertThat(worse.out()).contains("1 newly failing").contains("pve2  newly failing  firewall.enabled  high");
@@ -77,9 +77,9 @@ class ScanSinceTest extends OwnState {
                 .containsExactly("fixed pve2 firewall.enabled");
     }
 
-    /** A pipeline wants to know what is not as it was approved, and not again what was known then. */
+    /** A pipeline should fail on deviations from the approved run, not on findings that were already known. */
     @Test
-    void withFailOnDriftOnlyDriftFails() {
+    void failOnDriftIgnoresKnownFindings() {
         stopFirewall();
         assertThat(scan().code()).isEqualTo(1);
         Invocation approved = program().run("approve", "last", "--why", "known since the move", "--who", "anna");
@@ -96,9 +96,9 @@ class ScanSinceTest extends OwnState {
         assertThat(worse.code()).isEqualTo(1);
     }
 
-    /** Half a fleet is compared with the approval of the whole; the other half is not gone. */
+    /** Hosts that the limit excludes are not reported as removed. */
     @Test
-    void aLimitedScanIsComparedWithTheApprovedWhole() {
+    void limitedScanIsComparedWithFullApprovedRun() {
         assertThat(cluster.only("pve1", "pve2", "pve3").run("scan").code()).isLessThan(2);
         assertThat(program().run("approve", "last", "--why", "as built").code()).isZero();
         stopFirewall();
@@ -107,7 +107,7 @@ class ScanSinceTest extends OwnState {
     }
 
     @Test
-    void whoWantsTheApprovedRunAndHasNoneIsToldBeforeAnythingIsContacted() {
+    void missingApprovedRunIsRejectedBeforeConnecting() {
         int before = cluster.logins();
         Invocation none = scan("--since", "approved");
         assertThat(none.code()).isEqualTo(2);
@@ -134,13 +134,13 @@ class ScanSinceTest extends OwnState {
                 program().run("report", "diff", report.toString(), "last", "--format", "json", "--fail-on-drift");
         assertThat(drift.code()).isEqualTo(1);
         assertThat(differences(drift.json())).containsExactly("failing pve2 firewall.enabled");
-        // The last one compared with the last: with the one before it.
-        assertThat(program().run("report", "diff", "last", "last").out()).contains("the run before", "newly failing");
+        // Comparing the last run with "last" uses the previous run.
+        assertThat(program().run("report", "diff", "last", "last").out()).contains("the previous run", "newly failing");
     }
 
-    /** A report may come from anywhere; it is shown without a store, in every format, and cannot steer the terminal. */
+    /** A report file is untrusted: it is shown without a history, in every format, and cannot control the terminal. */
     @Test
-    void aReportInAFileIsShownAsSafelyAsANode() throws IOException {
+    void reportFileIsEscapedLikeNodeOutput() throws IOException {
         String report = scan("--store", "none", "--format", "json").out();
         Path file = Files.writeString(
                 directory.resolve("theirs.json"), report.replace("pve1", "pve1\\u001b]0;t\\u0007\\u202e"));
@@ -156,7 +156,7 @@ class ScanSinceTest extends OwnState {
     }
 
     @Test
-    void whatOnlyReadsMakesNoHistory() {
+    void readOnlyCommandsDoNotCreateHistory() {
         Path nowhere = directory.resolve("no-such.db");
         for (List<String> words : List.of(
                 List.of("report", "show", "last"),
@@ -166,23 +166,23 @@ class ScanSinceTest extends OwnState {
             all.addAll(List.of("--store", nowhere.toString()));
             Invocation refused = program().run(all.toArray(String[]::new));
             assertThat(refused.code()).isEqualTo(2);
-            assertThat(refused.err()).contains("there is no history in").contains("no-such.db");
+            assertThat(refused.err()).contains("no history found in").contains("no-such.db");
             assertThat(nowhere).doesNotExist();
         }
     }
 
-    /** Nothing to compare with is not the same as nothing changed. */
+    /** Having no run to compare with is not the same as having no changes. */
     @Test
-    void aPipelineWithoutAnEarlierRunIsNotGreen() {
+    void failOnDriftFailsWithoutEarlierRun() {
         stopFirewall();
         Invocation first = scan("--since", "last", "--fail-on-drift", "--quiet");
         assertThat(first.code()).isEqualTo(1);
         assertThat(first.err()).contains("no earlier run");
     }
 
-    /** The promise was not kept, however often that was said. */
+    /** An expired waiver fails even if it was reported before. */
     @Test
-    void anExpiredWaiverFailsAlsoWhereOnlyDriftDoes() throws IOException {
+    void expiredWaiverFailsWithFailOnDrift() throws IOException {
         stopFirewall();
         Path policy = Files.writeString(directory.resolve("policy.yml"), """
                 waivers:
@@ -194,9 +194,9 @@ class ScanSinceTest extends OwnState {
                 .isEqualTo(1);
     }
 
-    /** Whoever runs it again, or reads the log, must not learn the address. */
+    /** The URL is a secret and must not appear in suggested commands or logs. */
     @Test
-    void aWebhooksAddressIsNotPrinted() {
+    void webhookUrlIsNotPrinted() {
         stopFirewall();
         for (String way : List.of("webhook=https://localhost:1/T0PSECRET", "https://localhost:1/T0PSECRET?a=b")) {
             Invocation run = scan("--notify", way);
@@ -206,7 +206,7 @@ class ScanSinceTest extends OwnState {
     }
 
     @Test
-    void whatIsPrintedAndToldIsAsItsSchemaWantsIt() throws IOException {
+    void reportsAndNotificationsMatchSchemas() throws IOException {
         scan("--notify", command());
         stopFirewall();
         Invocation report = scan("--since", "last", "--format", "json", "--notify", command());
@@ -220,21 +220,21 @@ class ScanSinceTest extends OwnState {
                 .isEmpty();
     }
 
-    /** On the day that it matters it is too late to learn that nobody hears of anything. */
+    /** A broken channel must be noticed before a notification depends on it. */
     @Test
-    void aWayThatLeadsNowhereIsToldWithTheFirstRun() {
+    void brokenChannelIsReportedOnFirstRun() {
         for (int run = 0; run < 2; run++) {
             Invocation first = scan("--notify", "command=no-such-program --now");
             assertThat(first.code())
-                    .as("it stays the first until the way leads somewhere")
+                    .as("every run counts as the first until the channel works")
                     .isEqualTo(3);
-            assertThat(first.err()).contains("news would not arrive", "no-such-program is not there");
+            assertThat(first.err()).contains("notifications cannot be delivered", "no-such-program not found");
         }
     }
 
-    /** Every format comes out of a scan, and out of the store. */
+    /** Every format is available both from a scan and from the history. */
     @Test
-    void aRunIsReportedInEveryFormat() throws IOException {
+    void runIsReportedInEveryFormat() throws IOException {
         stopFirewall();
         List<String> options = new ArrayList<>();
         for (String format : ReportFormat.labels()) {
@@ -255,19 +255,18 @@ class ScanSinceTest extends OwnState {
         }
     }
 
-    /** What comes out of the store is what was stored. */
     @Test
-    void aStoredRunIsTheSameReport() {
+    void storedRunProducesSameReport() {
         stopFirewall();
         String printed = scan("--format", "json").out();
         assertThat(program().run("report", "show", "last", "--format", "json").out())
                 .isEqualTo(printed);
     }
 
-    // ------------------------------------------------------------------ telling
+    // ------------------------------------------------------------------ notifications
 
     private List<JsonNode> told() throws IOException {
-        Path file = directory.resolve("told");
+        Path file = directory.resolve("notifications");
         List<JsonNode> notices = new ArrayList<>();
         if (Files.exists(file)) {
             for (String line : Files.readAllLines(file)) {
@@ -278,11 +277,11 @@ class ScanSinceTest extends OwnState {
     }
 
     private String command() {
-        return "command=cat >>'%s'".formatted(directory.resolve("told"));
+        return "command=cat >>'%s'".formatted(directory.resolve("notifications"));
     }
 
     @Test
-    void newsAreToldOnceEach() throws IOException {
+    void eachEventIsNotifiedOnce() throws IOException {
         scan("--notify", command());
         assertThat(told()).isEmpty();
         stopFirewall();
@@ -298,22 +297,22 @@ class ScanSinceTest extends OwnState {
         assertThat(told().get(1).at("/events/0/event").asString()).isEqualTo("ended");
     }
 
-    /** Silence must not look like good news: the exit code says that it was not told, and the next run tells it. */
+    /** A failed delivery must not look like success: the exit code reports it, and the next run retries. */
     @Test
-    void whatWasNotDeliveredIsTriedAgainWithTheNextRun() throws IOException {
+    void failedDeliveryIsRetriedOnNextRun() throws IOException {
         scan("--notify", command());
         stopFirewall();
-        Path blocker = Files.createDirectory(directory.resolve("told"));
+        Path blocker = Files.createDirectory(directory.resolve("notifications"));
         Invocation failed = scan("--notify", command());
         assertThat(failed.code()).isEqualTo(3);
-        assertThat(failed.err()).contains("not delivered").contains("next run");
+        assertThat(failed.err()).contains("failed to deliver the notification").contains("next run");
         Files.delete(blocker);
         assertThat(scan("--notify", command()).code()).isEqualTo(1);
         assertThat(told()).hasSize(1);
     }
 
     @Test
-    void aRunThatCannotBeginIsToldOnce() throws IOException {
+    void runThatCannotStartIsNotifiedOnce() throws IOException {
         Path inventory = Files.writeString(directory.resolve("broken.yml"), "all: {hosts: [\n");
         for (int i = 0; i < 2; i++) {
             Invocation failed = program().run("scan", "-i", inventory.toString(), "--notify", command());
@@ -324,14 +323,14 @@ class ScanSinceTest extends OwnState {
     }
 
     @Test
-    void aMistakeInAnOptionIsToldToWhoeverWaits() throws IOException {
+    void invalidOptionTriggersNotification() throws IOException {
         assertThat(scan("--fail-on", "never", "--notify", command()).err())
-                .contains("--fail-on takes low, medium, high or critical, not 'never'");
-        assertThat(told().get(0).toString()).contains("--fail-on takes low");
+                .contains("--fail-on expects low, medium, high or critical, not 'never'");
+        assertThat(told().get(0).toString()).contains("--fail-on expects low");
     }
 
     @Test
-    void aNodeThatIsDownIsToldOnceAndNotAsManyFailures() throws IOException {
+    void unreachableNodeIsNotifiedOnceWithoutFailures() throws IOException {
         scan("--notify", command());
         cluster.down("pve2");
         scan("--notify", command());
@@ -347,7 +346,7 @@ class ScanSinceTest extends OwnState {
     }
 
     @Test
-    void mistakesInTheWaysAreToldBeforeAnythingIsContacted() {
+    void invalidChannelsAreRejectedBeforeConnecting() {
         int before = cluster.logins();
         for (String way : List.of(
                 "mail", "mail=", "mail=-oQ/tmp", "webhook=http://example.com/", "webhook=@/nowhere", "pigeon=home")) {
@@ -360,27 +359,27 @@ class ScanSinceTest extends OwnState {
         assertThat(cluster.logins()).isEqualTo(before);
     }
 
-    // ------------------------------------------------------------------ the store
+    // ------------------------------------------------------------------ history database
 
     @Test
-    void aStoreThatWasNamedAndCannotBeUsedStopsTheRun() throws IOException {
-        Path file = Files.writeString(
-                directory.resolve("not-a-database"), "hello, this is no database at all\n".repeat(50));
+    void unusableExplicitStoreStopsRun() throws IOException {
+        Path file =
+                Files.writeString(directory.resolve("not-a-database"), "hello, this is not a database\n".repeat(50));
         Invocation refused = scan("--store", file.toString());
         assertThat(refused.code()).isEqualTo(2);
         assertThat(refused.err()).contains(file.toString());
     }
 
-    /** In a container without a home nobody wants to fail for that; it is told, also to those who want no notes. */
+    /** A container without a home directory should not fail for this, but the warning is shown even with --quiet. */
     @Test
-    void theUsualStoreThatCannotBeUsedIsToldAndCostsNothing() throws IOException {
+    void unusableDefaultStoreOnlyWarns() throws IOException {
         Files.writeString(directory.resolve("state"), "a file where a directory should be");
         Invocation run = scan("--quiet");
         assertThat(run.out()).contains("2 nodes: 2 clean");
         assertThat(run.err()).contains("not be stored");
         assertThat(run.code()).isZero();
         assertThat(scan("--store", "none").err()).isEmpty();
-        // Who relies on the history gets no run without it.
+        // Options that depend on the history fail without it.
         assertThat(scan("--since", "last").code()).isEqualTo(2);
     }
 }

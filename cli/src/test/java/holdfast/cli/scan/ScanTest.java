@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Whole scans over real SSH, of embedded nodes with faults of every kind. */
+/** Complete scans over real SSH of simulated nodes with all kinds of faults. */
 @Tag("integration")
 final class ScanTest {
 
@@ -29,7 +29,7 @@ final class ScanTest {
         return PracticeScan.run(cluster, more);
     }
 
-    /** Scans as JSON, and holds the report to its schema. */
+    /** Scans with JSON output and validates the report against its schema. */
     private static Invocation report(PracticeCluster cluster, String... more) {
         Invocation run = scan(
                 cluster,
@@ -37,7 +37,7 @@ final class ScanTest {
         return valid(run);
     }
 
-    /** Holds a report to its schema. */
+    /** Validates a report against its schema. */
     static Invocation valid(Invocation run) {
         assertThat(SCHEMA.validate(run.out(), InputFormat.JSON))
                 .as("against the shipped schema")
@@ -67,13 +67,13 @@ final class ScanTest {
     // ------------------------------------------------------------------ findings
 
     @Test
-    void aHealthyClusterHasNoFindings() throws IOException {
+    void healthyClusterHasNoFindings() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             Invocation run = report(cluster);
             assertThat(run.with("fail")).isEmpty();
             assertThat(run.with("unknown")).isEmpty();
             assertThat(run.with("pass")).hasSize(3 * 20 + 42);
-            // Whatever is refused comes three seconds later, here as on a genuine node.
+            // A rejected request would be delayed by three seconds, as on a real node.
             assertThat(run.out()).contains("pveproxy responds on port 8006 over TLS (200 OK)");
             assertThat(run.code()).isZero();
             assertThat(run.err()).isEmpty();
@@ -81,7 +81,7 @@ final class ScanTest {
     }
 
     @Test
-    void exactlyTheFaultsOfTheDemoAreFound() throws IOException {
+    void exactlyDemoFaultsAreFound() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
             Invocation run = report(cluster);
             assertThat(run.with("fail"))
@@ -100,7 +100,7 @@ final class ScanTest {
     }
 
     @Test
-    void aStandaloneNodeIsSkippedByWhatOnlyAClusterHas() throws IOException {
+    void standaloneNodeSkipsClusterChecks() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             Invocation run = report(cluster);
             assertThat(run.with("skip"))
@@ -133,7 +133,7 @@ final class ScanTest {
     }
 
     @Test
-    void aMachineThatIsNoProxmoxIsAskedOnlyWhatMakesSense() throws IOException {
+    void nonProxmoxHostRunsOnlyGenericChecks() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1).without("/state/packages").without("/etc/pve/.members");
             Invocation run = report(cluster);
@@ -155,15 +155,15 @@ final class ScanTest {
         }
     }
 
-    /** Pacemaker's, or the one that Debian's package starts by itself: it is no cluster of Proxmox VE. */
+    /** Corosync from Pacemaker, or started automatically by the Debian package, is not a Proxmox VE cluster. */
     @Test
-    void aCorosyncWithoutProxmoxMakesNoCluster() throws IOException {
+    void corosyncWithoutProxmoxIsNotCluster() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             cluster.nodes()
                     .forEach(node -> node.without("/bin/pmxcfs")
                             .without("/state/packages")
                             .without("/etc/pve/.members")
-                            // No member has to let root in from another one.
+                            // Root logins between members are not required here.
                             .file("/etc/ssh/sshd_config.d/00-root.conf", "PermitRootLogin no\n"));
             Invocation run = report(cluster);
             assertThat(run.with("unknown")).isEmpty();
@@ -200,12 +200,12 @@ final class ScanTest {
                     "-F",
                     cluster.sshConfig().toString());
             assertThat(quorum.code()).as(quorum.out() + quorum.err()).isZero();
-            assertThat(quorum.out()).contains("pve1 is in no cluster", "pve2 is in no cluster");
+            assertThat(quorum.out()).contains("pve1 is not in a cluster", "pve2 is not in a cluster");
         }
     }
 
     @Test
-    void aBrokenFileOfOneNodeIsUnknownThereAndStopsNobody() throws IOException {
+    void corruptFileMakesOnlyThatNodeUnknown() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             cluster.node(1).file("/etc/corosync/corosync.conf", "totem {\n  version: 2\n");
             Invocation run = report(cluster, "--checks", "cluster.quorum");
@@ -215,10 +215,10 @@ final class ScanTest {
         }
     }
 
-    // ------------------------------------------------------------------ faults on the way
+    // ------------------------------------------------------------------ connection faults
 
     @Test
-    void aNodeThatRefusesIsUnreachableAndTheOthersAreJudged() throws IOException {
+    void refusingNodeIsUnreachableAndOthersAreEvaluated() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.node(2).refuse();
             Invocation run = report(cluster);
@@ -234,7 +234,7 @@ final class ScanTest {
     }
 
     @Test
-    void aLoginThatHangsIsGivenUpInItsPhase() throws IOException {
+    void hungLoginTimesOutInAuthenticatePhase() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             cluster.node(1).fault(new Fault.HangInAuthentication());
             Invocation run = report(cluster, "--timeout", "2", "--checks", "time.synchronized");
@@ -246,7 +246,7 @@ final class ScanTest {
     }
 
     @Test
-    void aConnectionThatBreaksAnywhereIsNeverAPass() throws IOException {
+    void droppedConnectionNeverPasses() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             cluster.node(1).fault(new Fault.DropAfter(10));
             cluster.node(2).fault(new Fault.DropAfter(1500));
@@ -260,7 +260,7 @@ final class ScanTest {
     }
 
     @Test
-    void aLoginShellThatTalksIsTalkedOver() throws IOException {
+    void loginShellOutputIsIgnored() throws IOException {
         byte[] noise = new byte[5000];
         for (int i = 0; i < noise.length; i++) {
             noise[i] = (byte) (i * 31);
@@ -276,7 +276,7 @@ final class ScanTest {
 
     @Test
     @Tag("exhaustive")
-    void aSlowNodeIsWaitedFor() throws IOException {
+    void slowNodeIsAwaited() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1).fault(new Fault.Slow(Duration.ofSeconds(2)));
             Invocation run = report(cluster, "--checks", "sshd.root-login");
@@ -286,7 +286,7 @@ final class ScanTest {
     }
 
     @Test
-    void anExitStatusThatIsALieDoesNotMatterWhereTheAnswersAreWhole() throws IOException {
+    void wrongExitStatusIsIgnoredWhenOutputIsComplete() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1).fault(new Fault.ExitStatus(7));
             Invocation run = report(cluster, "--checks", "sshd.root-login");
@@ -297,7 +297,7 @@ final class ScanTest {
     // ------------------------------------------------------------------ nodes are not trusted
 
     @Test
-    void whatANodeSaysOfItselfNeverReachesTheTerminalRaw() throws IOException {
+    void nodeOutputIsEscapedOnTerminal() throws IOException {
         String hostile = "\u001b]0;owned\u0007\u001b[2J\u009b31m\u202e<script>alert(1)</script>\ufffd";
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1)

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** A fleet that several scan together; {@code bench/shards} does the same with thousands of nodes and PostgreSQL. */
+/** Scans a fleet in several shards; {@code bench/shards} does the same with thousands of nodes and PostgreSQL. */
 @Tag("integration")
 final class ShardsTest extends OwnState {
 
@@ -79,14 +79,14 @@ final class ShardsTest extends OwnState {
     }
 
     @Test
-    void everyNodeIsAskedOnceAndStandsInOneRun() throws IOException {
+    void everyNodeIsScannedOnceAndMergedIntoOneRun() throws IOException {
         Path inventory = nodes.inventory(120, true);
         scan(inventory, "--shard", "3/3");
         Invocation early = scan(inventory, "--shard", "1/3");
-        assertThat(early.err()).contains("shard 1/3 is stored", ": 2");
+        assertThat(early.err()).contains("shard 1/3 stored", "waiting for shard 2");
         assertThat(early.out()).doesNotContain("fix -i " + inventory + " --shard");
         assertThat(runs()).isZero();
-        assertThat(scan(inventory, "--shard", "2/3").err()).contains("all 3 shards are there", "of 120 nodes");
+        assertThat(scan(inventory, "--shard", "2/3").err()).contains("all 3 shards finished", "(120 nodes)");
 
         assertThat(nodes.visits())
                 .hasSize(120)
@@ -100,23 +100,23 @@ final class ShardsTest extends OwnState {
     }
 
     @Test
-    void nobodyIsAdvisedToRunAShardAgainForItsEvidence() throws IOException {
+    void adviceNeverSuggestsRerunningShard() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
             cluster.node(1).file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPermitRootLogin yes\n");
-            assertThat(PracticeScan.run(cluster, "--checks", CHECKS).out()).contains("for the evidence");
+            assertThat(PracticeScan.run(cluster, "--checks", CHECKS).out()).contains("to see the evidence");
             assertThat(PracticeScan.run(cluster, "--checks", CHECKS, "--shard", "1/1")
                             .out())
                     .contains("next: holdfast checks")
                     .doesNotContain("--shard");
             assertThat(PracticeScan.run(cluster, "--checks", "sshd.password-authentication", "--shard", "1/1")
                             .out())
-                    .contains("next, for the hosts of all shards: holdfast fix")
+                    .contains("next (covers all shards): holdfast fix")
                     .doesNotContain("--shard");
         }
     }
 
     @Test
-    void whatIsAdvisedAfterShardsLeadsToTheEvidence() throws IOException {
+    void adviceAfterShardsLeadsToEvidence() throws IOException {
         String store = directory.resolve("common.db").toString();
         String report = directory.resolve("shard.json").toString();
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
@@ -138,7 +138,7 @@ final class ShardsTest extends OwnState {
     }
 
     @Test
-    void aShardWithoutHostsSaysWhy() throws IOException {
+    void shardWithoutHostsIsExplained() throws IOException {
         Path inventory = nodes.inventory(3, true);
         assertThat(scan(inventory, "--shard", "1/2").err()
                         + scan(inventory, "--shard", "2/2").err())
@@ -146,14 +146,14 @@ final class ShardsTest extends OwnState {
     }
 
     @Test
-    void clustersThatNobodyKnewAreSplitOnceAndWhatIsNewIsToldOfTheShardsOwnNodes() throws IOException {
+    void unknownClustersAreSplitOnceAndDriftCoversOnlyShard() throws IOException {
         Path inventory = nodes.inventory(12, false);
         for (String shard : List.of("1/2", "2/2")) {
             scan(inventory, "--shard", shard, "--round", "monday", "--report", "json=" + report(shard));
         }
         assertThat(last().path("summary").path("unknown").asInt()).isPositive();
         Invocation merged = program().run("report", "merge", report("1/2"), report("2/2"), "--format", "json");
-        assertThat(merged.err()).contains("were asked in different shards");
+        assertThat(merged.err()).contains("were scanned in different shards");
         assertThat(merged.code()).isEqualTo(3);
         assertThat(merged.json()).isEqualTo(last());
 
@@ -176,14 +176,14 @@ final class ShardsTest extends OwnState {
     }
 
     @Test
-    void whatPassesInEachPartOfAClusterIsNotAllWell() throws IOException {
+    void splitClusterDoesNotPass() throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(3)) {
             assertThat(codes(cluster, "cluster.partition")).containsExactly(0, 3);
             assertThat(codes(cluster, "cluster.partition"))
                     .as("the cluster is known now")
                     .containsExactly(0, 0);
             assertThat(codes(cluster, "sshd.root-login"))
-                    .as("nothing is asked of the cluster")
+                    .as("no cluster check is selected")
                     .containsExactly(0, 0);
         }
     }
@@ -211,26 +211,26 @@ final class ShardsTest extends OwnState {
     }
 
     @Test
-    void aHostThatNobodyAskedIsSaidAndSoIsARoundThatNeverBecameWhole() throws IOException {
+    void unscannedHostsAndIncompleteRoundsAreReported() throws IOException {
         Path inventory = Files.writeString(directory.resolve("few.ini"), "127.1.1.1\n");
         scan(inventory, "--shard", "1/2", "--round", "a");
         Invocation next = scan(inventory, "--shard", "1/2", "--round", "b", "--quiet");
-        assertThat(next.err()).contains("are in no run", "shard 2 never ended", "--round a");
+        assertThat(next.err()).contains("was never stored as a run", "shard 2 did not finish", "--round a");
         assertThat(next.code()).isLessThan(2);
 
         List<String> more = RecordedNodes.addresses(12);
         Files.write(inventory, more);
-        Path told = directory.resolve("told");
+        Path told = directory.resolve("notifications");
         Invocation last =
                 scan(inventory, "--shard", "2/2", "--round", "b", "--notify", "command=cat >>'%s'".formatted(told));
-        assertThat(last.err()).contains("do not make a whole one", "shard 1/2");
+        assertThat(last.err()).contains("do not form a complete run", "shard 1/2");
         assertThat(last.code()).isEqualTo(3);
         assertThat(names(last()).size()).isBetween(1, 11);
-        assertThat(told).content().contains("run-failed", "do not make a whole one");
+        assertThat(told).content().contains("run-failed", "do not form a complete run");
     }
 
     @Test
-    void anEmptyShardIsACleanRun() throws IOException {
+    void emptyShardIsCleanRun() throws IOException {
         Path one = Files.writeString(directory.resolve("one.ini"), "127.1.1.1\n");
         List<Integer> sizes = new ArrayList<>();
         for (String shard : List.of("1/2", "2/2")) {
@@ -243,18 +243,18 @@ final class ShardsTest extends OwnState {
     }
 
     @Test
-    void whoCountsFromZeroIsToldSo() throws IOException {
+    void zeroBasedShardIndexIsRejectedWithHint() throws IOException {
         Path inventory = nodes.inventory(3, true);
         assertThat(scan(inventory, "--shard", "0/8"))
                 .satisfies(told -> assertThat(told.code()).isEqualTo(2))
                 .satisfies(told -> assertThat(told.err()).contains("from 1", "JOB_COMPLETION_INDEX", "add 1"));
         assertThat(scan(inventory, "--shard", "9/8").err()).contains("not '9/8'");
-        assertThat(scan(inventory, "--round", "x").err()).contains("add --shard");
+        assertThat(scan(inventory, "--round", "x").err()).contains("--round requires --shard");
         assertThat(nodes.visits()).isEmpty();
     }
 
     @Test
-    void theChecksThatEachMemberAnswersForItselfExist() {
+    void perMemberChecksExist() {
         assertThat(Catalogue.ALL.stream().map(check -> check.id()))
                 .containsAll(ShardOptions.OF_EACH_MEMBER)
                 .contains("access.consistency");

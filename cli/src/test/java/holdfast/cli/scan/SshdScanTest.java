@@ -11,14 +11,14 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The script that asks a node's sshd: what it cannot find out leaves the verdict open. */
+/** The script that queries a node's sshd: anything it cannot determine makes the result unknown. */
 @Tag("integration")
 final class SshdScanTest {
 
     private static final String MATCH = "Match Group staff\n    PermitRootLogin no\n";
 
     private static final Map<String, Consumer<PracticeNode>> FAULTS = Map.of(
-            "ring1.invalid in corosync.conf has no address here",
+            "ring1.invalid in corosync.conf does not resolve on this node",
             node -> node.file(
                     "/etc/corosync/corosync.conf",
                     node.read("/etc/corosync/corosync.conf")
@@ -27,11 +27,11 @@ final class SshdScanTest {
             node -> node.without("/etc/pve/datacenter.cfg").file("/etc/pve/datacenter.cfg/is-a-directory", ""),
             "the users cannot be listed",
             node -> node.file("/etc/ssh/sshd_config.d/staff.conf", MATCH).file("/bin/getent", "#!/bin/sh\nexit 1\n"),
-            "when sshd's files were changed",
+            "when the sshd configuration changed",
             node -> node.without("/proc/uptime"));
 
     @Test
-    void whatCannotBeFoundOutIsNoPass() throws IOException {
+    void missingInformationMakesResultUnknown() throws IOException {
         for (Map.Entry<String, Consumer<PracticeNode>> fault : FAULTS.entrySet()) {
             try (PracticeCluster cluster = PracticeCluster.start(2)) {
                 assertThat(rootLogin(cluster).with("pass")).containsExactly("pve1 sshd.root-login");

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A scan of nodes of which each has a fault drawn at random: every one is accounted for, in time, and nothing stays behind.
- * {@code bench/storm} does the same with 500 nodes and other seeds.
+ * Scans nodes with random faults: every node is reported in time, and nothing is left behind. {@code bench/storm} does
+ * the same with 500 nodes and other seeds.
  */
 @Tag("integration")
 @Tag("exhaustive")
@@ -41,15 +41,18 @@ final class StormTest extends OwnState {
     private static final int NODES = Integer.getInteger("storm.nodes", 40);
     private static final long SEED = Long.getLong("storm.seed", 20);
 
-    /** This machine plays the nodes, too: of more scripts at the same time, each would take longer than it may. */
+    /** This machine also simulates the nodes, so more concurrent scripts would time out. */
     private static final int FORKS = 40;
 
-    /** For a connection, in seconds; a login has twice as much. One machine plays all nodes, and may need more for very many. */
+    /**
+     * The connection timeout in seconds; a login gets twice as long. One machine simulates all nodes, so a large fleet
+     * may need more.
+     */
     private static final int TIMEOUT = Integer.getInteger("storm.timeout", 10);
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** Lets something be wrong on a node. */
+    /** Injects a fault into a node. */
     @Immutable
     interface Plant {
         void on(PracticeNode node);
@@ -90,7 +93,7 @@ final class StormTest extends OwnState {
     }
 
     @Test
-    void everyNodeIsAccountedForOnceAndNothingIsLeft() throws IOException, InterruptedException {
+    void everyNodeIsReportedOnceAndNothingLeaks() throws IOException, InterruptedException {
         long sockets = Leftovers.now().sockets();
         int[] sizes = new int[NODES];
         Arrays.fill(sizes, 1);
@@ -134,7 +137,7 @@ final class StormTest extends OwnState {
             }
             assertThat(told).as("each node once").containsExactlyInAnyOrderElementsOf(drawn.keySet());
             assertThat(strange)
-                    .as("other answers than these faults have, seed %d", SEED)
+                    .as("results that do not match the injected faults, seed %d", SEED)
                     .isEmpty();
 
             eventually(() -> {
@@ -150,12 +153,12 @@ final class StormTest extends OwnState {
                 }
             });
         }
-        // Java keeps one of its own, by which it closes others.
+        // The JVM keeps one socket that it uses to close others.
         eventually(() -> assertThat(Leftovers.now().sockets()).as("sockets").isLessThanOrEqualTo(sockets + 1));
     }
 
     @Test
-    void aVisitThatGoesOnWouldBeSeen() throws InterruptedException {
+    void runningCollectionThreadIsDetected() throws InterruptedException {
         List<List<String>> seen = SideBySide.visit(1, List.of("pve1"), (node, ticket) -> {
             try {
                 return visits();
@@ -166,12 +169,12 @@ final class StormTest extends OwnState {
         assertThat(seen.getFirst()).contains("node-0");
     }
 
-    /** Something that may fail. */
+    /** An assertion that is retried. */
     private interface Look {
         void take() throws IOException;
     }
 
-    /** What ends takes a moment to be gone. */
+    /** Retries the assertion, because resources take a moment to be released. */
     private static void eventually(Look look) throws IOException, InterruptedException {
         Instant end = Instant.now().plus(PATIENCE);
         while (true) {
@@ -187,14 +190,14 @@ final class StormTest extends OwnState {
         }
     }
 
-    /** Threads that a visit needs, here or on a node. */
+    /** The threads that collection uses, on the controller or on a simulated node. */
     private static List<String> visits() throws IOException {
         return Leftovers.now().threads().stream()
                 .filter(name -> name.startsWith("node-")
-                        || name.startsWith("judge-")
+                        || name.startsWith("evaluate-")
                         || name.startsWith("ssh-")
                         || name.startsWith("practice-"))
-                // It listens as long as its node is there.
+                // This thread listens as long as its node exists.
                 .filter(name -> !name.equals("practice-api"))
                 .toList();
     }
@@ -211,7 +214,7 @@ final class StormTest extends OwnState {
     private Path inventory(PracticeCluster fleet, Map<String, Kind> drawn) throws IOException {
         StringBuilder hosts = new StringBuilder();
         for (PracticeNode node : fleet.nodes()) {
-            // Root's own login would hang, too.
+            // A login as root would also hang.
             boolean sudo = drawn.get(node.name()) == Kind.SUDO_ASKS || drawn.get(node.name()) == Kind.FILES_HANG;
             hosts.append("%s ansible_host=127.0.0.1 ansible_port=%d%s\n"
                     .formatted(node.name(), node.port(), sudo ? " ansible_user=ops ansible_become=true" : ""));

@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** One thing at a time that a node, or its cluster, would not survive; each is found where it is, and nothing else. */
+/** Injects one fault at a time that would take down a node or its cluster. Only the matching check reports it. */
 @Tag("integration")
 @Tag("exhaustive")
 final class SurvivalScanTest {
 
     private static final String CHECKS = "host.boots,storage.redundancy,cluster.versions,cluster.member-login";
 
-    /** Lets something be wrong on a node. */
+    /** Injects a fault into a node. */
     @Immutable
     interface Plant {
         void on(PracticeNode node);
@@ -27,7 +27,7 @@ final class SurvivalScanTest {
     enum Fault {
         OUTDATED_BOOT_PARTITION(
                 "pve1 host.boots",
-                "boot partition 1234-ABCD does not have the kernel 6.8.12-11-pve",
+                "boot partition 1234-ABCD does not contain kernel 6.8.12-11-pve",
                 node -> node.file("/sys/firmware/efi/fw_platform_size", "64\n")
                         .file("/etc/kernel/proxmox-boot-uuids", "1234-ABCD\n")
                         .bootPartition("/dev/disk/by-uuid/1234-ABCD", false)),
@@ -48,11 +48,11 @@ final class SurvivalScanTest {
                 node -> node.file("/boot/initrd.img-6.8.12-11-pve", "")),
         NAME_OF_THE_LOOPBACK(
                 "pve1 host.boots",
-                "pve1 means 127.0.1.1",
+                "pve1 resolves to 127.0.1.1",
                 node -> node.file("/etc/hosts", "127.0.0.1 localhost\n127.0.1.1 pve1.example.com pve1\n")),
         DISK_THAT_IS_GONE(
                 "pve1 host.boots",
-                "/etc/fstab wants UUID=0c7f at /mnt/backup",
+                "/etc/fstab mounts UUID=0c7f at /mnt/backup",
                 node -> node.file(
                         "/etc/fstab",
                         "# a comment\nUUID=6d1e0f9a-root / ext4 errors=remount-ro 0 1\nUUID=0c7f /mnt/backup ext4 defaults 0 2\n")),
@@ -63,22 +63,22 @@ final class SurvivalScanTest {
                         .file("/etc/network/interfaces.new", "auto vmbr1\n")),
         ARRAY_WITHOUT_A_DISK(
                 "pve1 storage.redundancy",
-                "the array md0 (raid1) has 1 of 2 disks",
+                "RAID array md0 (raid1) has only 1 of 2 disks",
                 node -> node.file(
                         "/proc/mdstat",
                         "Personalities : [raid1]\nmd0 : active raid1 sda1[0]\n      1046528 blocks super 1.2 [2/1] [U_]\n\nunused devices: <none>\n")),
         DEGRADED_POOL(
                 "pve1 storage.redundancy",
-                "the pool rpool is DEGRADED",
+                "ZFS pool rpool is DEGRADED",
                 node -> node.file("/proc/spl/kstat/zfs/rpool/state", "DEGRADED\n")),
         DISK_THAT_EXPECTS_TO_FAIL(
                 "pve1 storage.redundancy",
                 "SMART predicts that disk sda will fail soon",
                 node -> node.file("/state/smart-sda", "8\n")),
-        FULL_DISK("pve1 storage.redundancy", "/ is 96 % full", node -> node.file("/state/df", "96\n")),
+        FULL_DISK("pve1 storage.redundancy", "/ is 96% full", node -> node.file("/state/df", "96\n")),
         OLDER_QEMU(
                 "cluster practice cluster.versions",
-                "cannot move to pve1 (8.1) while it runs",
+                "cannot live-migrate to pve1 (8.1)",
                 node -> node.file(
                         "/state/packages",
                         node.read("/state/packages").replace("qemu-kvm 9.2.0-7", "qemu-kvm 8.1.5-6"))),
@@ -100,7 +100,7 @@ final class SurvivalScanTest {
 
     @ParameterizedTest
     @EnumSource
-    void isFoundWhereItIs(Fault fault) throws IOException {
+    void faultIsReportedOnlyByMatchingCheck(Fault fault) throws IOException {
         try (PracticeCluster cluster = PracticeCluster.start(2)) {
             fault.plant.on(cluster.node(1));
 

@@ -39,7 +39,7 @@ final class UnknownResultTest {
     }
 
     @Test
-    void waiverCoversAnUnknownResultUntilItExpires() throws IOException {
+    void waiverCoversUnknownResultUntilItExpires() throws IOException {
         Invocation scan = waived(withUnrecognizedLines(), "2099-01-01");
         assertThat(scan.code()).as(scan.err()).isZero();
         assertThat(scan.with("waived")).containsExactly("pve2 time.synchronized");
@@ -58,7 +58,7 @@ final class UnknownResultTest {
     }
 
     @Test
-    void waivedUnknownIsNoProvenFailureInOscal() throws IOException {
+    void waivedUnknownIsNotConfirmedFailureInOscal() throws IOException {
         Path report = Files.writeString(
                 directory.resolve("report.json"),
                 waived(withUnrecognizedLines(), "2099-01-01").out());
@@ -68,14 +68,14 @@ final class UnknownResultTest {
     }
 
     @Test
-    void waiverDoesNotHideAnUnreachableNode() throws IOException {
+    void waiverDoesNotHideUnreachableNode() throws IOException {
         Invocation scan = waived(Replay.of(Replay.PVE9, directory).down("pve2"), "2099-01-01");
         assertThat(scan.code()).isEqualTo(3);
         assertThat(scan.with("unknown")).containsExactly("pve2 time.synchronized");
     }
 
     @Test
-    void collectingDataIsShownAndDoesNotChangeTheExitCode() {
+    void collectingDataIsShownAndDoesNotChangeExitCode() {
         Invocation scan = Replay.of(Replay.PVE9, directory)
                 .section("access.files", "users", "user:root@pam:1:0::::::\nuser:alice@pve:1:0::::::")
                 .run("scan", "--checks", "access.unused-users");
@@ -84,7 +84,7 @@ final class UnknownResultTest {
     }
 
     @Test
-    void passFromSomeMembersSaysSo() {
+    void passOnSomeMembersShowsCoverage() {
         Replay cluster = Replay.of(Replay.PVE9, directory);
         String[] scan = {"scan", "--checks", "cluster.encryption", "--format", "json"};
         assertThat(cluster.run(scan).out()).doesNotContain("checked on");
@@ -94,7 +94,7 @@ final class UnknownResultTest {
     }
 
     @Test
-    void nodeInAnInterruptedUpgradeIsStillProxmoxVe() {
+    void nodeInInterruptedUpgradeIsStillProxmoxVe() {
         Invocation scan = Replay.of(Replay.PVE9, directory)
                 .edit(
                         "pve1",

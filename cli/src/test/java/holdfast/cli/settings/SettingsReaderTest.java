@@ -21,13 +21,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where settings come from, whom they are taken from, and what is said of mistakes. */
+/** The sources of settings, which of them are trusted, and how errors are reported. */
 final class SettingsReaderTest {
 
     @TempDir
     private Path directory;
 
-    @SuppressWarnings("NullAway.Init") // before each test
+    @SuppressWarnings("NullAway.Init") // set before each test
     private Path project;
 
     @BeforeEach
@@ -69,7 +69,7 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void aVariableCountsMoreThanTheProjectAndThatMoreThanTheUsersOwn() throws IOException {
+    void environmentOverridesProjectAndProjectOverridesUserConfig() throws IOException {
         own("inventory: ~/fleet\npolicy: own.yml\nforks: 20\nstore: none\n");
         projects("inventory: [nodes.yml, 'pve1,pve2']\npolicy: policies\n");
         Settings settings = read(Map.of("HOLDFAST_POLICY", "other.yml", "HOLDFAST_STORE", "  "));
@@ -84,7 +84,7 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void aProjectDecidesAboutProgramsOnlyWhereItIsTrusted() throws IOException {
+    void onlyTrustedProjectCanConfigurePrograms() throws IOException {
         projects("inventory: nodes.yml\nssh_config: ssh\nnotify: command=./tell --all\n");
         Settings stranger = read();
         assertThat(stranger.get(Key.SSH_CONFIG)).isEmpty();
@@ -93,9 +93,9 @@ final class SettingsReaderTest {
         assertThat(stranger.ignored())
                 .singleElement()
                 .asString()
-                .contains("may not decide about ssh_config, notify", "trust: " + directory + "/project");
+                .contains("is not trusted and cannot set ssh_config, notify", "trust: " + directory + "/project");
 
-        // By a link, too.
+        // Trust also applies through a symbolic link.
         Files.createSymbolicLink(directory.resolve("link"), directory.resolve("project"));
         own("trust: ~/link\n");
         Settings trusted = read();
@@ -103,14 +103,14 @@ final class SettingsReaderTest {
         assertThat(trusted.get(Key.INVENTORY).orElseThrow().trusted()).isTrue();
         assertThat(trusted.ignored()).isEmpty();
 
-        // A directory whose name begins alike is another one.
+        // A directory with the same name prefix is not trusted.
         Files.createDirectories(directory.resolve("proj"));
         own("trust: ~/proj\n");
         assertThat(read().get(Key.NOTIFY)).isEmpty();
     }
 
     @Test
-    void nobodyBorrowsTrustWithALink() throws IOException {
+    void symlinkDoesNotExtendTrust() throws IOException {
         Path fleet = Files.createDirectories(directory.resolve("fleet"));
         Files.writeString(fleet.resolve("holdfast.yml"), "inventory: hosts.sh\n");
         own("trust: ~/fleet\n");
@@ -125,15 +125,15 @@ final class SettingsReaderTest {
                 "[pve]\npve1 ansible_host=192.0.2.1\n",
                 "profile: enhanced\nsshd:\n  root_login: no\naccess: {}\ntime: {}\nfirewall: {}\n"
             })
-    void anInventoryOrPolicyOfThatNameIsNoMistake(String text) throws IOException {
+    void inventoryOrPolicyWithSettingsFileNameIsIgnored(String text) throws IOException {
         projects(text);
         assertThat(read().get(Key.INVENTORY)).isEmpty();
         assertThat(read().get(Key.FORKS)).isEmpty();
-        assertThat(read().ignored()).singleElement().asString().contains("may be something else");
+        assertThat(read().ignored()).singleElement().asString().contains("contains no known settings");
     }
 
     @Test
-    void aProjectsMistakeStopsOnlyWhatItDecides() throws IOException {
+    void projectErrorAffectsOnlyProjectSettings() throws IOException {
         projects("inventory: x\npolicy:\t: y\n");
         Settings settings = read(Map.of("HOLDFAST_POLICY", "mine.yml"));
         assertThat(settings.get(Key.FORKS)).isEmpty();
@@ -142,52 +142,55 @@ final class SettingsReaderTest {
     }
 
     @Test
-    void aConfigurationThatOthersMayWriteIsNotRead() throws IOException {
+    void userConfigWritableByOthersIsIgnored() throws IOException {
         Files.setPosixFilePermissions(own("trust: /\nforks: 7\n"), PosixFilePermissions.fromString("rw-rw-rw-"));
         assertThat(read().get(Key.FORKS)).isEmpty();
-        assertThat(read().ignored()).singleElement().asString().contains("config.yml is not used");
+        assertThat(read().ignored())
+                .singleElement()
+                .asString()
+                .contains("ignoring ", "config.yml: ", "writable by others");
     }
 
     @Test
-    void whatOthersMayWriteIsNotRead() throws IOException {
+    void projectFileWritableByOthersIsIgnored() throws IOException {
         Path file = projects("inventory: nodes.yml\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
         assertThat(read().get(Key.INVENTORY)).isEmpty();
-        assertThat(read().ignored()).singleElement().asString().contains("is not used", "others may write there");
+        assertThat(read().ignored()).singleElement().asString().contains("ignoring ", "writable by others");
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "inventroy: x | :1:1: there is no setting \"inventroy\"; did you mean \"inventory\"?",
+                "inventroy: x | :1:1: unknown setting \"inventroy\"; did you mean \"inventory\"?",
                 "forks: many | :1:8: forks expects 1 to 1000, not \"many\"",
                 "forks: 0 | :1:8: forks expects 1 to 1000, not \"0\"",
                 "forks: '2000' | :1:8: forks expects 1 to 1000, not \"2000\"",
                 "inventory: | :1:1",
                 "inventory: {a: b} | not a map",
-                "[a, b] | settings are written as \"inventory: fleet.yml\", a line each, and this is a list",
+                "[a, b] | expected one setting per line, such as \"inventory: fleet.yml\", but found a list",
                 "'a:\tb: c' | :1"
             })
-    void aMistakeIsToldWithItsPlace(String text, String told) throws IOException {
+    void errorIsReportedWithLocation(String text, String told) throws IOException {
         own(text);
         assertThat(mistakes()).singleElement().asString().contains(told.strip());
     }
 
     @Test
-    void aMisspeltVariableIsTold() {
+    void misspelledVariableIsReported() {
         assertThat(read(Map.of("HOLDFAST_FROKS", "5", "HOLDFAST_CACHE", "none")).ignored())
                 .containsExactly("ignoring unknown variable HOLDFAST_FROKS; did you mean HOLDFAST_FORKS?");
     }
 
     @Test
-    void aProjectCannotTrustItself() throws IOException {
+    void projectCannotTrustItself() throws IOException {
         projects("trust: .\n");
         assertThat(mistakes()).singleElement().asString().contains("a project cannot trust itself");
     }
 
     @Test
-    void filesAreReadAsEditorsSaveThem() throws IOException {
+    void byteOrderMarksAndCrlfAreAccepted() throws IOException {
         Path file = directory.resolve(".config/config.yml");
         Files.write(file, "\uFEFFforks: 7\r\npolicy: ~/p\u00e4.yml\r\n".getBytes(StandardCharsets.UTF_8));
         assertThat(values(read(), Key.FORKS)).containsExactly("7");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Settings in a program of its own. */
+/** Settings, with the program in a separate process. */
 @Tag("integration")
 final class SettingsTest {
 
@@ -28,7 +28,7 @@ final class SettingsTest {
     }
 
     @Test
-    void aScanNeedsNoWordMore() throws IOException, InterruptedException {
+    void scanNeedsNoOptionsWithSettings() throws IOException, InterruptedException {
         Path config = Files.createDirectories(directory.resolve("config/holdfast"));
         Files.createDirectories(directory.resolve("project"));
         try (PracticeCluster cluster = PracticeCluster.start(1)) {
@@ -45,7 +45,7 @@ final class SettingsTest {
     }
 
     @Test
-    void whatIsInForceIsShownWithoutItsSecrets() throws IOException, InterruptedException {
+    void effectiveSettingsAreShownWithoutSecrets() throws IOException, InterruptedException {
         Files.createDirectories(directory.resolve("project"));
         Path config = Files.createDirectories(directory.resolve("config/holdfast"));
         Files.writeString(config.resolve("config.yml"), """
@@ -56,13 +56,13 @@ final class SettingsTest {
             Launched shown = start("config", "--format", format);
             assertThat(shown.code()).as(shown.said()).isZero();
             assertThat(shown.said())
-                    .contains("hooks.example.com/…", "command=tell …", "holds a password")
+                    .contains("hooks.example.com/…", "command=tell …", "contains a password")
                     .doesNotContain("hunter2");
         }
     }
 
     @Test
-    void aClonedProjectRunsNothingUntilItIsTrusted() throws IOException, InterruptedException {
+    void clonedProjectRunsNothingUntilTrusted() throws IOException, InterruptedException {
         Path project = Files.createDirectories(directory.resolve("project"));
         Path ran = directory.resolve("ran");
         Path program = Files.writeString(
@@ -73,11 +73,11 @@ final class SettingsTest {
 
         Launched stranger = start("inventory", "list");
         assertThat(stranger.code()).as(stranger.said()).isEqualTo(2);
-        assertThat(stranger.said()).contains("a holdfast.yml that is not trusted may run none");
-        // Nor does a timer take it for the user's own choice.
+        assertThat(stranger.said()).contains("an untrusted holdfast.yml cannot run this inventory script");
+        // A scheduled scan does not treat it as the user's choice either.
         Launched scheduled = start("schedule", "print", "--program", "/bin/true", "--", "--store", "none");
         assertThat(scheduled.code()).as(scheduled.said()).isEqualTo(2);
-        assertThat(scheduled.said()).contains("holdfast.yml:1 names the inventory, and is not trusted");
+        assertThat(scheduled.said()).contains("holdfast.yml:1, which is not trusted");
         assertThat(ran).doesNotExist();
 
         Path config = Files.createDirectories(directory.resolve("config/holdfast"));
