@@ -66,4 +66,12 @@ final class PagesTest {
         }
         assertThat(file).as("rewrite it with -Dgolden.write=true").content().isEqualTo(expected);
     }
+
+    @Test
+    void testedPageListsEveryCheck() throws IOException {
+        assertThat(Files.readString(Path.of("../docs/tested.md")))
+                .contains(Catalogue.ALL.stream()
+                        .map(check -> "| `" + check.id() + "` |")
+                        .toList());
+    }
 }
