@@ -3,6 +3,7 @@ package holdfast.backup;
 import holdfast.store.SqliteImage;
 import holdfast.store.StoreException;
 import holdfast.text.Digests;
+import holdfast.text.Plural;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,7 +92,8 @@ public final class CopyReader {
             if (manifest == null) {
                 throw new NoCopyException("not a valid tar.gz archive: " + reason(e));
             }
-            faults.add("the archive is truncated or corrupt after %d files: %s".formatted(digests.size(), reason(e)));
+            faults.add("the archive is truncated or corrupt after %s: %s"
+                    .formatted(Plural.count(digests.size(), "file"), reason(e)));
         }
         if (manifest == null) {
             throw new NoCopyException("the archive is empty");

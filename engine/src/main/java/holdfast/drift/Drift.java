@@ -157,7 +157,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                         Difference.Kind.CHANGED,
                         later.name(),
                         false,
-                        "the hostname is now %s (before: %s); this may be a different machine"
+                        "the host name is now %s (before: %s); this may be a different machine"
                                 .formatted(Clean.line(name.get(), 80), Clean.line(former.get(), 80))));
             }
         }
@@ -449,7 +449,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
 
         private static String names(Set<String> names) {
             String some = String.join(", ", names.stream().limit(5).toList());
-            return names.size() > 5 ? "%s and %d more checks".formatted(some, names.size() - 5) : some;
+            return names.size() > 5 ? "%s and %s".formatted(some, Plural.count(names.size() - 5, "more check")) : some;
         }
     }
 }

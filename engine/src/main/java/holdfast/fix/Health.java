@@ -106,7 +106,7 @@ final class Health {
                 if (failure.timedOut() && !plan.isUndo()) {
                     throw new Setback(
                             true,
-                            "%s could not be tested before the change (%s), so damage to it would go unnoticed; check the load and the network of the nodes, then try again"
+                            "%s could not be tested before the change (%s), so a failure caused by the change would go unnoticed; check the nodes' load and network, then try again"
                                     .formatted(failure.item().what(), failure.why()));
                 }
                 notes.accept("%s was already failing before the change and will not be verified: %s"
@@ -281,7 +281,8 @@ final class Health {
                             .equals(Integer.toString(scanner.get()
                                     .endpoint(node, OptionalInt.empty())
                                     .port()))) {
-                return Optional.of(new Failure(item, false, "this machine does not reach the node's ports directly"));
+                return Optional.of(
+                        new Failure(item, false, "this machine does not connect to the node's ports directly"));
             }
             scanner.get()
                     .present(

@@ -55,7 +55,9 @@ final class OtherMembers {
             if (member.finding().status() == Finding.Status.PASS && !check.isSetUp(member.facts())) {
                 Remedy remedy = check.setUp(member.facts(), member.policy());
                 if (remedy instanceof Remedy.Steps steps) {
-                    remedy = steps.noting("%s passes here, but another member needs or has this fix", check.id());
+                    remedy = steps.noting(
+                            "%s passes on this node, but the fix is applied here too because another member needs it or already has it",
+                            check.id());
                 }
                 found.computeIfAbsent(member.name(), name -> new ArrayList<>())
                         .add(member.finding().withRemedy(remedy));

@@ -204,7 +204,7 @@ public final class Planner {
         // Allow only the characters in PATH: nothing that a shell or terminal could interpret.
         if (!RemoteFiles.PATH.matcher(path).matches() || path.contains("/../") || path.endsWith("/..")) {
             throw new PlanException(
-                    "'%s' is not a path that holdfast writes to".formatted(path), "report this as a bug");
+                    "holdfast is not allowed to write to '%s'".formatted(path), "please report this bug");
         }
         List<Change> changes = ofPath.computeIfAbsent(path, key -> new ArrayList<>());
         if (!changes.contains(change)) {
@@ -233,12 +233,12 @@ public final class Planner {
                         "%s would exceed the size limit of 1 MiB".formatted(path), "reduce the size of the file");
             }
             if (changes.stream().filter(Change.WriteFile.class::isInstance).count() > 1) {
-                throw new PlanException("two checks would both overwrite %s".formatted(path), "report this as a bug");
+                throw new PlanException("two checks would both overwrite %s".formatted(path), "please report this bug");
             }
             Optional<WithdrawnContent> withdrawn = WithdrawnContent.in(text);
             if (withdrawn.isPresent()) {
                 throw new PlanException(
-                        "%s would be written in a version that %s"
+                        "the new content of %s %s"
                                 .formatted(path, withdrawn.get().harm()),
                         "your template is a copy of a withdrawn version: remove it, or base it on the current version");
             }

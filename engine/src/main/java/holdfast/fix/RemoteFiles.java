@@ -47,7 +47,7 @@ final class RemoteFiles {
             }
             if (!PATH.matcher(real.get()).matches()) {
                 throw new PlanException(
-                        "%s resolves to %s, which is not a path that holdfast writes to"
+                        "%s resolves to %s, which holdfast is not allowed to write to"
                                 .formatted(path.get(), Clean.line(real.get(), 200)),
                         "check the symbolic link");
             }

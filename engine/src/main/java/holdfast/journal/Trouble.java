@@ -1,13 +1,10 @@
 package holdfast.journal;
 
+import holdfast.text.Reasons;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /** Converts I/O errors to exceptions that say what failed and what to do. */
 final class Trouble {
@@ -15,22 +12,9 @@ final class Trouble {
     private Trouble() {}
 
     static JournalException of(IOException problem, String doing, Path path) {
-        String reason = reason(problem);
+        String reason = Reasons.of(problem);
         return new JournalException(
                 problem, "cannot %s the journal %s: %s; %s", doing, path, reason, advice(problem, reason));
-    }
-
-    private static String reason(IOException problem) {
-        return switch (problem) {
-            case AccessDeniedException denied -> "permission denied";
-            case FileAlreadyExistsException exists -> "the file already exists";
-            case NoSuchFileException missing -> "no such file";
-            case NotDirectoryException file -> "part of the path is not a directory";
-            case FileSystemException other when other.getReason() != null -> other.getReason();
-            default ->
-                Optional.ofNullable(problem.getMessage())
-                        .orElse(problem.getClass().getSimpleName());
-        };
     }
 
     private static String advice(IOException problem, String reason) {

@@ -146,7 +146,8 @@ public final class FirewallPoll {
                         ? new Answered(
                                 node,
                                 Decision.NO,
-                                "%s is translated, and the connection does not reach a service".formatted(port),
+                                "%s is redirected by a NAT rule, and the connection does not reach a service"
+                                        .formatted(port),
                                 forwarded.rule(caller))
                         : new Answered(
                                 node, Decision.NO, "nothing is listening on %s".formatted(port), Optional.empty()));

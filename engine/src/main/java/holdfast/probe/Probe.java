@@ -1,6 +1,7 @@
 package holdfast.probe;
 
 import holdfast.memory.Memory;
+import holdfast.text.Reasons;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -59,7 +60,7 @@ public sealed interface Probe<T> {
                 try {
                     return parse.apply(output);
                 } catch (RuntimeException | StackOverflowError e) {
-                    return Reading.unknown("failed to parse the output of %s: %s", command.name(), e);
+                    return Reading.unknown("failed to parse the output of %s: %s", command.name(), Reasons.ofParser(e));
                 }
             });
         }
@@ -83,7 +84,7 @@ public sealed interface Probe<T> {
                         try {
                             return Reading.known(combine.apply(a, b));
                         } catch (RuntimeException | StackOverflowError e) {
-                            return Reading.unknown("the collected data is inconsistent: %s", e);
+                            return Reading.unknown("the collected data is inconsistent: %s", Reasons.ofParser(e));
                         }
                     }));
         }

@@ -112,7 +112,7 @@ record Absence(String name, Kind kind) {
             if (kind == Kind.SILENT || kind == Kind.NOT_ASKED) {
                 remedies.add(
                         quorate
-                                ? "only if a member will never return, remove it on another member: pvecm delnode "
+                                ? "if a member is permanently gone, remove it by running this on another member: pvecm delnode "
                                         + (members.size() == 1 ? names : "NAME")
                                 : "members cannot be removed without quorum; if they will never return, see docs/recovery.md");
             }

@@ -102,11 +102,11 @@ public record CephLoss(
                         against.add("Ceph pool %s has size %d and min_size %d: I/O stops when one of its OSDs is down"
                                 .formatted(pool.name(), pool.size(), pool.minSize()));
                         next.add(
-                                "add a replica if the pool is replicated and there is room, on %s: pveceph pool set %s --size %d"
+                                "if the pool is replicated and has enough space, add a replica by running this on %s: pveceph pool set %s --size %d"
                                         .formatted(asked, Shell.quote(pool.name()), pool.minSize() + 1));
                     }
                     if (!status.healthy() || (others.isEmpty() && tight.isEmpty())) {
-                        next.add("check Ceph's health, on %s: ceph health detail".formatted(asked));
+                        next.add("check Ceph's health on %s: ceph health detail".formatted(asked));
                     }
                 }
             }

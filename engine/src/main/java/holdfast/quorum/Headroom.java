@@ -247,11 +247,12 @@ public record Headroom(
             List<String> steps = new ArrayList<>();
             guest.images().forEach((drive, storage) -> {
                 if (lacking.contains(image(storage))) {
-                    steps.add("eject the ISO image, on the node of %s: %s".formatted(guest.id(), guest.eject(drive)));
+                    steps.add("eject the ISO image on the node that hosts %s: %s"
+                            .formatted(guest.id(), guest.eject(drive)));
                 }
             });
             if (lacking.contains(REPLICA)) {
-                steps.add("check the replication jobs, on the node of %s: pvesr status".formatted(guest.id()));
+                steps.add("check the replication jobs on the node that hosts %s: pvesr status".formatted(guest.id()));
             }
             return steps;
         }

@@ -215,11 +215,12 @@ public record Votes(
                     needed,
                     quorate
                             ? "no votes would be lost: the selected members are already absent"
-                            : "there is no quorum now",
+                            : "the cluster already has no quorum",
                     false);
         }
         if (!quorate) {
-            return new Forecast(false, own(left) + deviceVotes(left), needed, "there is no quorum now", false);
+            return new Forecast(
+                    false, own(left) + deviceVotes(left), needed, "the cluster already has no quorum", false);
         }
         if (left.isEmpty()) {
             return new Forecast(false, 0, needed, "no member would remain", false);

@@ -302,7 +302,9 @@ final class FindingList {
                     .forEach(line -> page.raw("<li>").text(line, 400).raw("</li>"));
             if (finding.evidence().size() > EVIDENCE) {
                 page.raw(Html.format(
-                        "<li>and %,d more lines</li>", finding.evidence().size() - EVIDENCE));
+                        "<li>and %,d more %s</li>",
+                        finding.evidence().size() - EVIDENCE,
+                        Plural.of(finding.evidence().size() - EVIDENCE, "line", "lines")));
             }
             page.raw("</ul></dd>\n");
         }

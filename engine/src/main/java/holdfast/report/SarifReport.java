@@ -221,7 +221,7 @@ final class SarifReport {
         invocation.put("endTimeUtc", Rfc3339.of(run.finishedAt()));
         invocation.put("executionSuccessful", read);
         invocation.put("exitCode", run.exitCode(Severity.LOW));
-        invocation.put("exitCodeDescription", "exit code for the default, --fail-on low");
+        invocation.put("exitCodeDescription", "exit code with the default setting, --fail-on low");
         invocation.put("machine", plain(run.context().controller()));
         invocation.put("account", plain(run.context().operator()));
         ArrayNode notifications = invocation.putArray("toolExecutionNotifications");

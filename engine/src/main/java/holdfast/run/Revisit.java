@@ -7,6 +7,7 @@ import holdfast.probe.Reading;
 import holdfast.probe.Recall;
 import holdfast.session.Readings;
 import holdfast.text.Digests;
+import holdfast.text.Reasons;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -145,7 +146,8 @@ final class Revisit {
             return Reading.known(new Output(
                     0, continued.together().apply(last.text(), answer.stdout()), answer.stderr(), answer.truncated()));
         } catch (RuntimeException e) {
-            return Reading.unknown("the output is inconsistent with that of the previous scan: %s", e);
+            return Reading.unknown(
+                    "the output is inconsistent with that of the previous scan: %s", Reasons.ofParser(e));
         }
     }
 

@@ -9,6 +9,7 @@ import holdfast.probe.Output;
 import holdfast.probe.Reading;
 import holdfast.session.PackedAnswers;
 import holdfast.session.Readings;
+import holdfast.text.Reasons;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -44,7 +45,8 @@ final class SpooledAnswers {
         try {
             return Reading.known(new Readings(PackedAnswers.unpack(packed.read()), clock, now, login));
         } catch (IOException e) {
-            return Reading.unknown("cannot read the collected data back from a temporary file on this machine: %s", e);
+            return Reading.unknown(
+                    "cannot read the collected data back from a temporary file on this machine: %s", Reasons.of(e));
         }
     }
 

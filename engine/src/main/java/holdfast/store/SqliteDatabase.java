@@ -1,9 +1,9 @@
 package holdfast.store;
 
+import holdfast.text.Reasons;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -39,7 +39,8 @@ record SqliteDatabase(Path file) implements Database {
             prepareFile();
             unpackBeside();
         } catch (IOException e) {
-            throw new StoreException(e, "%s cannot be used: %s; choose another file with --store", where(), reason(e));
+            throw new StoreException(
+                    e, "%s cannot be used: %s; choose another file with --store", where(), Reasons.of(e));
         }
         SQLiteConfig config = new SQLiteConfig();
         config.setBusyTimeout(LOCK_WAIT);
@@ -169,16 +170,6 @@ record SqliteDatabase(Path file) implements Database {
             directory.toFile().deleteOnExit();
         }
         System.setProperty("org.sqlite.tmpdir", directory.toString());
-    }
-
-    private static String reason(IOException problem) {
-        if (problem instanceof FileSystemException other && other.getReason() != null) {
-            return other.getReason();
-        }
-        return problem.getClass().getSimpleName()
-                + Optional.ofNullable(problem.getMessage())
-                        .map(message -> ": " + message)
-                        .orElse("");
     }
 
     @Override

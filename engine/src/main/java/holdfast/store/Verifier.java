@@ -112,8 +112,8 @@ final class Verifier implements AutoCloseable {
         if (strayRows > 0) {
             fault(
                     "history database",
-                    "%d finding rows belong to no run of their series: either the rows were inserted or their run was deleted"
-                            .formatted(strayRows));
+                    "%s to no run: either rows were inserted or a run was deleted"
+                            .formatted(Plural.count(strayRows, "stored finding belongs", "stored findings belong")));
         }
         // This controller records its own pruning as the new head, so a pruned head is valid only if another controller
         // can prune.

@@ -27,7 +27,7 @@ public record UnitArgument(String before, Optional<String> credential) {
     public UnitArgument {
         if (credential.isPresent() && !CREDENTIAL.matcher(credential.get()).matches()) {
             throw new IllegalArgumentException(
-                    "invalid credential name '%s': use lower-case letters, digits, dots and hyphens"
+                    "invalid credential name '%s': use lowercase letters, digits, dots and hyphens"
                             .formatted(Clean.line(credential.get(), 80)));
         }
         if (before.length() > LONGEST

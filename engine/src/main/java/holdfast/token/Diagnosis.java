@@ -172,8 +172,8 @@ public final class Diagnosis {
                     if (api.listeners().isEmpty()) {
                         findings.wrong.add("%s: nothing is listening on port %d".formatted(node, port));
                     } else if (api.chain().isEmpty()) {
-                        findings.wrong.add("%s: port %d accepts connections, but the TLS handshake failed %s"
-                                .formatted(node, port, api.complaint()));
+                        findings.wrong.add("%s: port %d accepts connections, but the TLS handshake failed%s"
+                                .formatted(node, port, api.complaint().isEmpty() ? "" : ": " + api.complaint()));
                     } else if (api.status().isEmpty()) {
                         findings.wrong.add(
                                 "%s: TLS works on port %d, but there was no HTTP response".formatted(node, port));
@@ -355,7 +355,7 @@ public final class Diagnosis {
                             .formatted(Plural.count(letIn.size(), "request"), last.at(), last.address()));
         } else if (!called) {
             findings.unknown.add(
-                    "the token is not in the access log: it was either not used or always rejected (rejected requests have no name)");
+                    "the token is not in the access log: it was either not used or always rejected (rejected requests are logged without a name)");
         }
         if (wrongSecrets > 0) {
             String line = "%s with a wrong secret in the last day; the log does not identify the token"

@@ -144,7 +144,7 @@ public final class TokenCreator {
                 }
                 operator.finished(Entry.State.ROLLED_BACK, why);
                 return new TokenException(
-                        false, "%s; token %s was not created or has been removed again".formatted(why, token.id()));
+                        false, "%s; token %s was not created or has been removed".formatted(why, token.id()));
             } catch (TokenException | NodeException e) {
                 operator.finished(Entry.State.UNCONFIRMED, why);
                 return new TokenException(

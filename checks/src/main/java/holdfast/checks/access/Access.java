@@ -522,7 +522,7 @@ final class Access {
                 violation -> violation.advice().stream().map(Access::bounded).forEach(commands::add));
         List<String> advice = new ArrayList<>(commands.stream().limit(COMMANDS).toList());
         if (commands.size() > COMMANDS) {
-            advice.add("and %d more similar steps".formatted(commands.size() - COMMANDS));
+            advice.add("and " + Plural.count(commands.size() - COMMANDS, "more similar step"));
         }
         Verdict.Fail fail = Verdict.fail("%s: %s", sentence, names)
                 .actual(names)

@@ -69,7 +69,7 @@ public final class Consistency implements AccessCheck {
                                             other -> other.getValue().stream().map(file -> other.getKey() + ":" + file))
                                     .toList())
                     .advice(
-                            "scan again in a few seconds: a user may have been changed during the scan",
+                            "scan again in a few seconds: a user account may have been modified during the scan",
                             "if the difference persists, run on each member: pvecm status; systemctl status pve-cluster; sha256sum /etc/pve/user.cfg /etc/pve/domains.cfg /etc/pve/datacenter.cfg",
                             "restore quorum so that the member can resynchronize: see cluster.quorum and cluster.partition");
         }

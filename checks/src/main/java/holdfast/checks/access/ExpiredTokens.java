@@ -108,7 +108,7 @@ public final class ExpiredTokens implements AccessCheck {
     private static Remedy removal(Access access, List<Token> tokens, List<String> notes) {
         List<String> all = new ArrayList<>(notes);
         all.add(
-                "an undo recreates the expired tokens with their ACL entries and comments, but cannot restore their secrets");
+                "undo recreates the expired tokens with their ACL entries and comments, but cannot restore their secrets");
         all.addAll(PveumFix.undoNotes(
                 access, tokens, (policy, token) -> token.separated() ? List.of() : policy.againstFullPrivileges()));
         return PveumFix.remedy(

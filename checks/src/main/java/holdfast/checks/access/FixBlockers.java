@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -35,7 +36,7 @@ final class FixBlockers {
     Mending refused() {
         List<String> why = new ArrayList<>(reasons.stream().limit(SHOWN).toList());
         if (reasons.size() > SHOWN) {
-            why.add("and %d more similar reasons".formatted(reasons.size() - SHOWN));
+            why.add("and " + Plural.count(reasons.size() - SHOWN, "more similar reason"));
         }
         List<String> instead = new ArrayList<>(steps.stream().limit(STEPS).toList());
         instead.add("then scan again to fix the rest");

@@ -54,7 +54,9 @@ final class Losses {
 
     private static String words(List<String> lost) {
         return lost.stream().limit(NAMED).collect(Collectors.joining("; "))
-                + (lost.size() > NAMED ? "; and privileges on %d more paths".formatted(lost.size() - NAMED) : "");
+                + (lost.size() > NAMED
+                        ? "; and privileges on %s".formatted(Plural.count(lost.size() - NAMED, "more path"))
+                        : "");
     }
 
     /** The subject's lost privileges, such as {@code VM.Audit, VM.Console and 7 more on /vms/100}. */

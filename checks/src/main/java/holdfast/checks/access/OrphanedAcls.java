@@ -102,7 +102,7 @@ public final class OrphanedAcls implements AccessCheck {
                                     access,
                                     PveumFix.odd(List.copyOf(touched)),
                                     List.copyOf(changes),
-                                    "an undo restores entries on deleted paths, but not the ineffective entries of nonexistent users, groups and tokens"))
+                                    "undo restores entries on deleted paths, but not the ineffective entries of nonexistent users, groups and tokens"))
                     .on(failFor("permissions that refer to nonexistent objects", orphans)
                             .expected("ACL entries only for existing users, groups, tokens and paths"));
         }

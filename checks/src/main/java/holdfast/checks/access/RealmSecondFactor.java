@@ -46,7 +46,7 @@ public final class RealmSecondFactor implements AccessCheck {
                 .filter(realm -> !realm.type().equals("openid"))
                 .toList();
         if (wanted.isEmpty()) {
-            return notApplicable("the policy requires no realm to enforce TFA (access.enforced_realms)");
+            return notApplicable("the policy does not require any realm to enforce TFA (access.enforced_realms)");
         }
         if (realms.isEmpty()) {
             return notApplicable(

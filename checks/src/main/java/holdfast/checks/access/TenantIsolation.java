@@ -56,7 +56,7 @@ public final class TenantIsolation implements AccessCheck {
             return notApplicable("the policy defines no tenants (access.tenants)");
         }
         if (tenants.stream().noneMatch(tenant -> isHere(access, tenant))) {
-            return notApplicable("this cluster has no members or pools of the tenants in the policy");
+            return notApplicable("none of the policy's tenants has members or pools in this cluster");
         }
         List<String> missing = tenants.stream()
                 .filter(tenant -> isHere(access, tenant))

@@ -87,7 +87,8 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
             case Reading.Known<Optional<AccessList>>(var list) ->
                 access.isTooMuch(tokens.size())
                         ? Mending.refused(
-                                "there are too many tokens and paths to evaluate", "find out why user.cfg is so large")
+                                "there are too many tokens and paths to evaluate",
+                                "check user.cfg for unneeded tokens and ACL entries")
                         : list.map(known -> asListed(access, known, tokens)).orElseGet(() -> asUsed(access, tokens));
         };
     }
@@ -184,7 +185,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
             notes.add(
                     grants.isEmpty()
                             ? "%s still has no permissions: %s has no ACL entries".formatted(token.id(), token.user())
-                            : "%s keeps its current permissions through a copy of the ACL of %s (%s); narrow them afterwards"
+                            : "%s keeps its current permissions through a copy of the ACL of %s (%s); narrow them afterward"
                                     .formatted(token.id(), token.user(), count(grants.size(), "entry", "entries")));
         }
         Permissions after = new Permissions(simulation.after());

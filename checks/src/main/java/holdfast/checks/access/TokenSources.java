@@ -104,7 +104,7 @@ public final class TokenSources implements AccessCheck {
             when young.isEmpty() -> pass("no API token was used from an unexpected address");
             case Reading.Known<AccessLog> log ->
                 notApplicable(
-                        "the access list has no source networks (from:) for %s, and stored scans do not cover %d days yet",
+                        "the access list has no source networks (from:) for %s, and the stored scans do not yet cover %d days",
                         names(young), KNOWN);
         };
     }

@@ -67,7 +67,7 @@ public final class UnknownPrivileges implements AccessCheck {
                 PveumFix.odd(roles.stream().map(Role::name).toList()),
                 changes,
                 "effective permissions do not change, because the removed privileges had no effect; add any replacements manually",
-                "an undo cannot restore the removed privileges, because pveum rejects unknown privileges");
+                "undo cannot restore the removed privileges, because pveum rejects unknown privileges");
     }
 
     private static Violation violationOf(Role role) {

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  */
 @CheckInfo(
         title = "The WebAuthn settings match the members' certificates",
-        problem = "The WebAuthn settings do not match the web interface's hostname",
+        problem = "The WebAuthn settings do not match the web interface's host name",
         severity = Severity.MEDIUM,
         tags = {"second-factor", "tls"},
         references = {
@@ -86,7 +86,7 @@ public final class Webauthn implements AccessCheck {
         }
         if (!id.matches("[a-z0-9]([a-z0-9.-]*[a-z0-9])?") || id.matches("[0-9.]+")) {
             return mismatch(
-                            "the WebAuthn ID is not a valid hostname; browsers do not accept IP addresses",
+                            "the WebAuthn ID is not a valid host name; browsers do not accept IP addresses",
                             id.isEmpty() ? "no ID" : id,
                             setting,
                             List.of())
@@ -94,7 +94,7 @@ public final class Webauthn implements AccessCheck {
         }
         if (host.filter(name -> !isBelow(name, id)).isPresent()) {
             return mismatch(
-                            "the WebAuthn ID %s is neither the origin's hostname %s nor a parent domain of it"
+                            "the WebAuthn ID %s is neither the origin's host name %s nor a parent domain of it"
                                     .formatted(id, host.get()),
                             id,
                             setting,
@@ -147,7 +147,7 @@ public final class Webauthn implements AccessCheck {
         lines.addAll(evidence);
         return Verdict.fail("%s", because)
                 .expected(
-                        "a WebAuthn ID that is the web interface's hostname or a parent domain, and a certificate for that hostname")
+                        "a WebAuthn ID that is the web interface's host name or a parent domain, and a certificate for that host name")
                 .actual(actual)
                 .evidence(lines)
                 .comparedOn(
@@ -156,12 +156,12 @@ public final class Webauthn implements AccessCheck {
                                 .map(entry -> entry.getKey() + "=" + entry.getValue())
                                 .toList())
                 .advice(
-                        "configure WebAuthn, replacing HOST with the hostname that users enter in the browser: pvesh set /cluster/options --webauthn 'rp=NAME,origin=https://HOST:8006,id=HOST'",
+                        "configure WebAuthn, replacing HOST with the host name that users enter in the browser: pvesh set /cluster/options --webauthn 'rp=NAME,origin=https://HOST:8006,id=HOST'",
                         "before changing the ID, make sure that each user has another second factor or recovery keys: all WebAuthn keys must be registered again",
-                        "install a certificate for that hostname: see certificate.served");
+                        "install a certificate for that host name: see certificate.served");
     }
 
-    /** Extracts the hostname from an origin such as {@code https://pve.example.com:8006}. */
+    /** Extracts the host name from an origin such as {@code https://pve.example.com:8006}. */
     private static Optional<String> host(String origin) {
         java.util.regex.Matcher matcher = ORIGIN.matcher(origin.toLowerCase(Locale.ROOT));
         return matcher.matches() ? Optional.of(matcher.group(1)) : Optional.empty();

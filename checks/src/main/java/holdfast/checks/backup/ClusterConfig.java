@@ -199,7 +199,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
             return Optional.of(
                     last.recipients().isEmpty()
                             ? "backups are not encrypted, although the policy sets backup.recipients"
-                            : "the keys that backups are encrypted to do not match backup.recipients");
+                            : "the backups' encryption keys do not match backup.recipients");
         }
         return last.keep().equals(Integer.toString(wanted.keep()))
                 ? Optional.empty()

@@ -68,8 +68,8 @@ public final class DailyCopy {
                         new Change.WriteFile(SCRIPT, "backup/copy.sh", settings),
                         new Change.Validate("sh -n " + SCRIPT, "the backup script"))
                 .advising(List.of("replace the script: holdfast fix --checks backup.script"))
-                .noting("neither a rollback nor undo restores the old script")
-                .noting("afterwards, restart pve-cluster on each node where backup.pmxcfs-log fails");
+                .noting("the old script is not restored by a rollback or undo")
+                .noting("afterward, restart pve-cluster on each node where backup.pmxcfs-log fails");
     }
 
     /**
@@ -89,8 +89,8 @@ public final class DailyCopy {
         }
         if (backup.recipients().stream().map(Recipient::isOfAge).distinct().count() > 1) {
             return Remedy.refused(
-                    "backup.recipients contains both age and gpg keys, which cannot be combined",
-                    "use either age keys or gpg keys");
+                    "backup.recipients contains both age and GPG keys, which cannot be combined",
+                    "use either age keys or GPG keys");
         }
         BackupTarget target = backup.to().get();
         Remedy.Steps steps = Remedy.steps(

@@ -159,7 +159,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                 "%s from the last %s on another machine%s%s",
                 covered == 1 ? "the guest has a backup" : "all %d guests have a backup".formatted(covered),
                 Plural.count(days, "day"),
-                lacking.isEmpty() ? "" : "; new guests that need none yet: %d".formatted(lacking.size()),
+                lacking.isEmpty() ? "" : "; new guests that do not need one yet: %d".formatted(lacking.size()),
                 excluded.isEmpty() ? "" : "; data disks excluded by backup=0: " + Plural.list(excluded, NAMED));
     }
 
@@ -182,10 +182,10 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                     .allMatch(one -> one.near()
                             .filter(now.minus(Duration.ofDays(days))::isBefore)
                             .isPresent());
-            messages.add("%s of %d guests %s no backup from the last %s%s: %s"
+            messages.add("%s of %s %s no backup from the last %s%s: %s"
                     .formatted(
                             without.size(),
-                            guests,
+                            Plural.count(guests, "guest"),
                             Plural.of(without.size(), "has", "have"),
                             Plural.count(days, "day"),
                             allNear ? ", except on the same node" : " on another machine",

@@ -46,7 +46,7 @@ final class Reissue {
         }
         if (files.contains("pve-root-ca.pem")) {
             return Remedy.refused(
-                    "the cluster CA must be replaced, and no command renews it: all node certificates and client trust depend on it",
+                    "the cluster CA cannot be renewed and must be replaced manually: all node certificates and client trust depend on it",
                     "plan to replace the CA in a maintenance window; 'pvecm updatecerts' creates a CA only if none exists",
                     "then renew each member's certificate, and update the clients that trust the old CA");
         }

@@ -83,7 +83,7 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 .actual("%d".formatted(margin))
                 .evidence(Views.evidence(cluster))
                 .remedy(Views.refused(
-                        "another voter is needed to gain %s"
+                        "another member or a QDevice is needed to gain %s"
                                 .formatted(Plural.count(Math.max(1, wanted - margin), "more spare vote")),
                         "restore the missing votes: see cluster.votes",
                         "add a QDevice on a machine outside the cluster: pvecm qdevice setup ADDRESS",
@@ -110,7 +110,7 @@ public final class Margin implements Check.OfCluster<MemberState> {
                                         (cluster.names().containsValue(pillar.name()) ? pillar.name() : "qdevice") + ":"
                                                 + pillar.votes())
                                 .toList())
-                .expected("quorum survives the loss of any single voter")
+                .expected("quorum survives the loss of any single member or QDevice")
                 .actual("quorum depends on " + names)
                 .evidence(Views.evidence(cluster))
                 .remedy(Views.refused(

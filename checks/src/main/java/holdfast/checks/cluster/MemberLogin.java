@@ -181,7 +181,7 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         }
         return refused(
                 guilty.isEmpty()
-                        ? "the cluster knows the keys of all members, so the logins fail for another reason"
+                        ? "the cluster already has the keys of all members, so the logins fail for another reason"
                         : "the logins fail for more than one reason",
                 Stream.concat(
                                 guilty.stream().map(stranger -> "on %s: pvecm updatecerts".formatted(stranger.node())),

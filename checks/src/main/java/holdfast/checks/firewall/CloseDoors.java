@@ -47,7 +47,7 @@ final class CloseDoors {
                 || !(facts.membership() instanceof Reading.Known<Membership>(var membership))) {
             return refused(
                     "the addresses that must keep access could not be determined",
-                    "find out why the node did not respond, then scan again");
+                    "check the connection to the node, then scan again");
         }
         try {
             return steps(facts, policy, doors, around, membership);

@@ -145,12 +145,12 @@ final class EnableFirewall {
         if (facts.around() instanceof Reading.Unknown<Surroundings>(var why)) {
             return refused(
                     "the addresses that must keep access could not be determined: " + why,
-                    "find out why the node did not respond, then scan again");
+                    "check the connection to the node, then scan again");
         }
         if (facts.membership() instanceof Reading.Unknown<Membership>(var why)) {
             return refused(
                     "the cluster members could not be determined: " + why,
-                    "find out why the node did not respond, then scan again");
+                    "check the connection to the node, then scan again");
         }
         return new EnableFirewall(facts, policy, value(facts.around()), value(facts.membership())).remedy();
     }
@@ -445,7 +445,7 @@ final class EnableFirewall {
                 .findFirst();
         if (client.isPresent()) {
             noted = noted.noting(
-                    "this machine's address %s is in no admin network, and stays in the IP set 'management' until you remove it",
+                    "this machine's address %s is not in an admin network, and stays in the IP set 'management' until you remove it",
                     client.get().network().shortest());
         }
         List<String> closed = around.listeners().stream()

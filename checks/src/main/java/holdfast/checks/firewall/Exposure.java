@@ -129,7 +129,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
             return failure(open)
                     .expected(
                             narrow
-                                    ? "access for administrators, members and storage only"
+                                    ? "access only for administrators, cluster members and storage servers"
                                     : "not open to the internet; firewall.admin_networks in the policy lists the approved networks")
                     .actual(open.stream()
                             .map(port -> port.service() + " from " + port.callers())
@@ -156,7 +156,9 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
         List<Integer> exempt = policy.firewall().publicPorts();
         return pass(
                 "TCP and unauthenticated UDP services are %s%s",
-                narrow ? "reachable only by administrators, members and storage" : "not open to the internet",
+                narrow
+                        ? "reachable only by administrators, cluster members and storage servers"
+                        : "not open to the internet",
                 exempt.isEmpty() ? "" : ", except firewall.public_ports " + exempt);
     }
 

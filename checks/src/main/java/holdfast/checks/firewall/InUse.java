@@ -85,7 +85,7 @@ record InUse(Callers callers, Reach reach) {
             String name = listener.port() == 53 && traffic.nat() ? "DNS" : ESSENTIAL_UDP.get(listener.port());
             if (name != null && listener.protocol().equals("udp") && !reach.opensUdp(listener.port())) {
                 throw new Refusal(
-                        "%s listens on udp %d, and the firewall would block it".formatted(name, listener.port()),
+                        "%s listens on UDP port %d, and the firewall would block it".formatted(name, listener.port()),
                         "allow its peers under [RULES] in cluster.fw: IN ACCEPT -source NETWORK -p udp -dport "
                                 + listener.port());
             }

@@ -95,7 +95,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
             }
         }
         if (views.isEmpty()) {
-            return unknown("no member could be read: %s", String.join("; ", unread));
+            return unknown("no member could be queried: %s", String.join("; ", unread));
         }
         if (views.stream().allMatch(view -> view.placement().managed().isEmpty())) {
             return notApplicable("HA manages no guests");
@@ -116,7 +116,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                         ? pass(
                                 "HA is active, watchdog-mux is running, and each running HA guest can start on another member")
                         : unknown(
-                                "no fault was found, but these members could not be read: %s",
+                                "no fault was found, but these members could not be queried: %s",
                                 String.join("; ", unread)));
     }
 

@@ -34,7 +34,7 @@ record Recovery(GuestPlacement placement, HighAvailability ha, Map<String, Set<S
                         found,
                         FaultId.of("stale-replica", storage),
                         storage + ": no up-to-date replica",
-                        "check the replication jobs, on %s: pvesr status".formatted(home));
+                        "check the replication jobs on %s: pvesr status".formatted(home));
             } else {
                 add(found, FaultId.of("local-storage", storage), storage, MOVE);
             }
@@ -45,7 +45,7 @@ record Recovery(GuestPlacement placement, HighAvailability ha, Map<String, Set<S
                         found,
                         FaultId.of("local-iso", storage),
                         "ISO image in " + storage,
-                        "eject the ISO image, on %s: %s".formatted(home, guest.eject(drive)));
+                        "eject the ISO image by running this on %s: %s".formatted(home, guest.eject(drive)));
             }
         });
         guest.bridges().stream()

@@ -58,7 +58,7 @@ record KernelStart(List<Obstacle> obstacles, List<String> unread, String words) 
                     "no%s kernel is installed in /boot".formatted(startup.isProxmox() ? " Proxmox VE" : ""),
                     Severity.HIGH,
                     refused(
-                            "the kernel to install is an administrator's decision",
+                            "an administrator must choose which kernel to install",
                             "check that /boot is mounted: findmnt /boot",
                             startup.isProxmox()
                                     ? "install a kernel: apt install proxmox-default-kernel"

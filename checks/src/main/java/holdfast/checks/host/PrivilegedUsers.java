@@ -32,8 +32,8 @@ import java.util.stream.Collectors;
 
 /** Checks that only accounts listed in the policy have a user id, group or sudo rule that is equivalent to root. */
 @CheckInfo(
-        title = "Only approved accounts have root access by user id, group or sudo",
-        problem = "Unapproved account with root access, or an empty or copied password",
+        title = "Only approved accounts have root access by UID, group or sudo",
+        problem = "Unapproved account with root access, or an empty or duplicate password",
         severity = Severity.HIGH,
         proxmoxOnly = false,
         tags = {"access"},
@@ -158,7 +158,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
     private static String routes(Account account, Accounts accounts, Set<String> privileged) {
         List<String> routes = new ArrayList<>();
         if (account.isRoot()) {
-            routes.add("has user id 0");
+            routes.add("has UID 0");
         }
         List<Rule> rules = accounts.sudo().of(account.name()).stream()
                 .filter(rule -> Accounts.leadsTo(rule, privileged))

@@ -131,11 +131,13 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                         links, services, details);
             case SHARED_NETWORK ->
                 fail(
-                                "guests on %s can reach the node on port %s: the firewall allows their network %s",
+                                "guests on %s can reach these node ports: %s; the firewall allows their network %s",
                                 links, services, details)
                         .severity(Severity.LOW);
             case LINK_LOCAL ->
-                fail("guests on %s can reach port %s through the node's IPv6 link-local address", links, services)
+                fail(
+                                "guests on %s can reach these ports through the node's IPv6 link-local address: %s",
+                                links, services)
                         .severity(Severity.LOW);
         };
         List<String> evidence = new ArrayList<>();
@@ -175,7 +177,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         List<String> advice = new ArrayList<>();
         switch (path) {
             case UNFILTERED, SHARED_NETWORK -> {
-                advice.add("move the guests to a VLAN or bridge in which the node has no address");
+                advice.add("move the guests to a VLAN or bridge on which the node has no address");
                 if (path == Path.UNFILTERED) {
                     advice.add(
                             "or enable the firewall and close the ports that it leaves open: see firewall.enabled and firewall.exposure");
@@ -185,7 +187,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                                 .formatted(
                                         path == Path.UNFILTERED
                                                 ? "if the guests share the node's network"
-                                                : "or, to keep the network"));
+                                                : "or, to keep the guests on this network"));
             }
             case NAT ->
                 links.forEach(link -> advice.add(

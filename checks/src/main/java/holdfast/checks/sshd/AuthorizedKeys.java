@@ -180,7 +180,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                                 ? "none"
                                 : String.join(", ", known.stream().limit(SHOWN).toList()),
                         Plural.more(known.size(), SHOWN))
-                : unknown("could not be determined: %s", String.join("; ", unread));
+                : unknown("the following could not be determined: %s", String.join("; ", unread));
     }
 
     /** Returns root, the certificate authorities, and the accounts that can become root. */

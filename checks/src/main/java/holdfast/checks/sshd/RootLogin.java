@@ -100,7 +100,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                             fail(
                                     "root cannot log in from %s; %s",
                                     (cutOff.get().kind() == Sshd.Kind.SELF
-                                                    ? "the node's own address %s: 'pvecm qdevice setup' and 'remove' fail halfway"
+                                                    ? "the node's own address %s, so 'pvecm qdevice setup' and 'pvecm qdevice remove' fail partway through"
                                                     : "cluster member %s, which breaks migration, replication and shells between nodes")
                                             .formatted(cutOff.get().address()),
                                     keptOut(facts, cutOff.get())),

@@ -195,7 +195,8 @@ public final class ChronyFix {
                         List.of(),
                         INSTALL)
                 .byHand("apt install chrony"));
-        notes.add("packages are installed from the node's repositories, and only another time daemon may be removed");
+        notes.add(
+                "packages are installed from the node's repositories, and nothing is removed except other time daemons");
         if (!replaced.isEmpty()) {
             notes.add("undo reinstalls %s from the same repositories".formatted(String.join(", ", replaced)));
         }

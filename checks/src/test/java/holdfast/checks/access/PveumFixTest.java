@@ -225,7 +225,7 @@ final class PveumFixTest {
                 .mendedBy(
                         steps -> assertThat(steps.notes())
                                 .containsExactly(
-                                        "ci@pve!run keeps its current permissions through a copy of the ACL of ci@pve (2 entries); narrow them afterwards"));
+                                        "ci@pve!run keeps its current permissions through a copy of the ACL of ci@pve (2 entries); narrow them afterward"));
         // Running the command again changes nothing.
         assertThat(calls(runs.get(2).command(), OPEN.replace(":0:0:", ":0:1:"))).isEmpty();
     }

@@ -11,7 +11,8 @@ final class RealmSecondFactorTest {
     @Test
     void listedRealmMustEnforceSecondFactor() {
         String policy = "access: { enforced_realms: [pve] }";
-        bench(new RealmSecondFactor(), alice("").source()).skips("the policy requires no realm to enforce TFA");
+        bench(new RealmSecondFactor(), alice("").source())
+                .skips("the policy does not require any realm to enforce TFA");
         bench(new RealmSecondFactor(), alice("").source())
                 .under(policy)
                 .failsAs(Severity.MEDIUM, "disables WebAuthn and locks out users without TOTP): pve")

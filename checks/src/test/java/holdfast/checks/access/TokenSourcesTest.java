@@ -97,7 +97,7 @@ final class TokenSourcesTest {
 
     @Test
     void shortHistoryIsSkipped() {
-        bench(new TokenSources(), used("203.0.113.9 20").source()).skips("stored scans do not cover 30 days yet");
+        bench(new TokenSources(), used("203.0.113.9 20").source()).skips("stored scans do not yet cover 30 days");
         bench(new TokenSources(), used().source()).passes();
     }
 
@@ -111,7 +111,7 @@ final class TokenSourcesTest {
                 .failsAs(Severity.LOW, TOKEN)
                 .showing("used from 16 addresses on 2026-11-20");
         uses[3] = "192.0.2.1 20";
-        bench(new TokenSources(), used(uses).source()).skips("do not cover");
+        bench(new TokenSources(), used(uses).source()).skips("do not yet cover");
     }
 
     @Test

@@ -67,7 +67,7 @@ final class WebauthnTest {
         "id=example.net, no member serves a certificate for the WebAuthn domain example.net or a subdomain",
         "id=192.0.2.10, browsers do not accept IP addresses",
         "'id=example.org,origin=http://pve1.example.org', the WebAuthn origin is not a valid HTTPS URL",
-        "rp=Lab, the WebAuthn ID is not a valid hostname"
+        "rp=Lab, the WebAuthn ID is not a valid host name"
     })
     void mismatchedSettingsAreReported(String setting, String why) {
         webauthn(setting, "pve1.example.org").failsAs(Severity.MEDIUM, why).advising("pvesh set /cluster/options");

@@ -122,7 +122,7 @@ final class ClusterConfigTest {
         Node.BARE
                 .bench()
                 .under("backup: { to: /mnt/usb, recipients: [age1%s, %s] }".formatted("q".repeat(58), "A".repeat(40)))
-                .refusesToMend("both age and gpg keys");
+                .refusesToMend("both age and GPG keys");
     }
 
     @Test
@@ -195,7 +195,8 @@ final class ClusterConfigTest {
                 .under(NAMED)
                 .fails("backups are stored in /mnt/usb, but the policy requires " + ELSEWHERE);
         CheckBench copied = Node.copied("/mnt/usb", Duration.ofHours(3)).bench();
-        copied.under("backup: { to: /mnt/usb, keep: 30 }").fails("the number of retained backups is 14, but the policy requires 30");
+        copied.under("backup: { to: /mnt/usb, keep: 30 }")
+                .fails("the number of retained backups is 14, but the policy requires 30");
         copied.under("backup: { to: /mnt/usb, recipients: [%s] }".formatted("A".repeat(40)))
                 .fails("backups are not encrypted");
     }

@@ -67,7 +67,7 @@ final class GuestsTest {
     void newAndExemptGuestsAreExcluded() {
         on(pbs(1).backup("pbs", 101, 1).made(100, 2))
                 .passes(
-                        "the guest has a backup from the last 8 days on another machine; new guests that need none yet: 1");
+                        "the guest has a backup from the last 8 days on another machine; new guests that do not need one yet: 1");
         on(pbs(1).made(100, 2).made(101, 3)).skips("no guest is older than 8 days");
         on(pbs(1).backup("pbs", 100, 1).backup("pbs", 101, 1).withGuest(102)).passes("all 2 guests");
         on(pbs(1).backup("pbs", 101, 1))

@@ -192,8 +192,9 @@ final class ExpiryTest {
 
     @Test
     void fixIsRefusedIfCaExpiresSoon() {
-        on(node().authority(Pem.authority(in(5)))).refusesToMend("no command renews it");
-        on(node().node(Pem.node(in(1))).authority(Pem.authority(in(5)))).refusesToMend("no command renews it");
+        on(node().authority(Pem.authority(in(5)))).refusesToMend("cannot be renewed and must be replaced manually");
+        on(node().node(Pem.node(in(1))).authority(Pem.authority(in(5))))
+                .refusesToMend("cannot be renewed and must be replaced manually");
         on(node().node(Pem.node(in(1))).authority(Pem.authority(in(14))))
                 .under("certificates: { warn_days: 10, fail_days: 5 }")
                 .refusesToMend("the cluster CA expires in 14 days");

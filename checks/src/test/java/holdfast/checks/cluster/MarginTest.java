@@ -76,7 +76,7 @@ final class MarginTest {
                         "the cluster is quorate but has 0 spare votes, and the policy requires 1: 2 of 2 votes, 2 needed")
                 .advising("pvecm qdevice setup")
                 .refusesToMend("holdfast does not force quorum")
-                .refusesToMend("another voter is needed to gain 1 more spare vote");
+                .refusesToMend("another member or a QDevice is needed to gain 1 more spare vote");
     }
 
     @Test

@@ -586,7 +586,7 @@ final class EnabledTest {
             assertThat(steps.needs()).containsExactly(Remedy.Need.EVERY_MEMBER);
             assertThat(steps.settle()).hasSeconds(30);
             assertThat(steps.notes())
-                    .anyMatch(note -> note.contains("this machine's address 198.51.100.7 is in no admin network"));
+                    .anyMatch(note -> note.contains("this machine's address 198.51.100.7 is not in an admin network"));
         });
     }
 
@@ -971,7 +971,7 @@ final class EnabledTest {
         off();
         around = around("", SSHD + "udp UNCONN 0 0 0.0.0.0:4789 0.0.0.0:*\n");
         cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -source 203.0.113.5\n");
-        node().refusesToMend("VXLAN listens on udp 4789");
+        node().refusesToMend("VXLAN listens on UDP port 4789");
         cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -source 10.1.0.0/24 -p udp -dport 4789\n");
         node().mendedBy(steps -> assertThat(steps.changes()).isNotEmpty());
     }
@@ -987,7 +987,7 @@ final class EnabledTest {
         cluster = section("cluster.fw", "[RULES]\nIN OSPF(ACCEPT)\nIN ACCEPT -source 10.1.0.0/24 -p 112\n");
         node().mendedBy(steps -> assertThat(steps.changes()).isNotEmpty());
         around = around("", SSHD + "udp UNCONN 0 0 10.10.10.1:53 0.0.0.0:*\n") + traffic("", "nat zone");
-        node().refusesToMend("DNS listens on udp 53");
+        node().refusesToMend("DNS listens on UDP port 53");
     }
 
     @Test

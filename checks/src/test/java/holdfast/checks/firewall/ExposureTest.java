@@ -104,7 +104,7 @@ final class ExposureTest {
         hostRule("-s 203.0.113.0/24 -p tcp -m tcp --dport 22 -j RETURN");
         hostRule("-s 10.20.1.0/24 -p tcp -m tcp --dport 22 -j RETURN");
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
-                .passes("reachable only by administrators, members and storage");
+                .passes("reachable only by administrators, cluster members and storage servers");
     }
 
     @Test

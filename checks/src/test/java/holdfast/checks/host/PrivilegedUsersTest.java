@@ -83,7 +83,7 @@ final class PrivilegedUsersTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            toor;0;/bin/sh;set;0;0;1;;;;-1            | HIGH     | toor has user id 0
+            toor;0;/bin/sh;set;0;0;1;;;;-1            | HIGH     | toor has UID 0
             anna;1001;/bin/sh;empty;0;0;0;;;;-1       | HIGH     | anna has an empty password
             root;0;/bin/sh;empty;0;0;1;;;;-1          | CRITICAL | root has an empty password
             root;0;/bin/sh;set;0;0;1;anna otto;;;-1   | MEDIUM   | root has the same password as anna, otto

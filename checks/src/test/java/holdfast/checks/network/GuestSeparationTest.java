@@ -78,7 +78,9 @@ final class GuestSeparationTest {
         rules = section("iptables", "*filter\n:INPUT DROP [0:0]\nCOMMIT\n")
                 + section("ip6tables", "*filter\n:INPUT DROP [0:0]\n-A INPUT -s fe80::/10 -j ACCEPT\nCOMMIT\n");
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\n")
-                .failsAs(Severity.LOW, "guests on vmbr0 can reach port 22 (sshd)");
+                .failsAs(
+                        Severity.LOW,
+                        "guests on vmbr0 can reach these ports through the node's IPv6 link-local address: 22 (sshd)");
     }
 
     /** SDN VLANs on Open vSwitch are Linux bridges with a port on the switch. */
@@ -118,7 +120,7 @@ final class GuestSeparationTest {
         node(BRIDGES + "nic tap100i0 fwpr100p0 vmbr0\n")
                 .failsAs(
                         Severity.LOW,
-                        "guests on vmbr0 can reach the node on port 22 (sshd), 8006 (pveproxy): the firewall allows their network 172.29.77.0/24")
+                        "guests on vmbr0 can reach these node ports: 22 (sshd), 8006 (pveproxy); the firewall allows their network 172.29.77.0/24")
                 .advising("local_network");
         node(BRIDGES + "nic tap100i0 tap100i0 ovs-system\n").cannotTell("tap100i0 is connected to ovs-system");
     }
@@ -182,7 +184,7 @@ final class GuestSeparationTest {
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr1\n")
                 .failsAs(
                         Severity.LOW,
-                        "guests on vmbr1 can reach port 22 (sshd), 8006 (pveproxy) through the node's IPv6 link-local address")
+                        "guests on vmbr1 can reach these ports through the node's IPv6 link-local address: 22 (sshd), 8006 (pveproxy)")
                 .advising("net.ipv6.conf.vmbr1.disable_ipv6=1");
         sockets = SOCKETS.replaceAll("(?m)^.*(\\*:8006|\\[::]:22).*\n", "");
         node(BRIDGES + "nic tap100i0 tap100i0 vmbr1\n").passes();

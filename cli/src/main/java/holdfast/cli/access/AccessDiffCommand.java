@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
         exitCodeList = {
             "0:no differences",
             "1:differences found",
-            "2:usage error in the command line, inventory or policy, or a cluster has no access list",
+            "2:usage, inventory or policy error, or a cluster has no access list",
             "3:unknown"
         },
         footer = {

@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:exported",
-            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "2:usage, inventory or policy error; no node was contacted",
             "3:a cluster could not be read and was omitted"
         },
         footer = {

@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:all nodes were read",
-            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "2:usage, inventory or policy error; no node was contacted",
             "3:a node could not be read"
         },
         footer = {
@@ -159,7 +159,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
             return;
         }
         String shape = "%6s  %-24s %-20s %-22s %-14s %s";
-        screen.out().println(shape.formatted("failed", "source", "user", "method", "node", "first and last"));
+        screen.out().println(shape.formatted("failed", "source", "user", "method", "node", "first and last seen"));
         rows.stream()
                 .limit(ROWS)
                 .forEach(row -> screen.out()

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:success",
-            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "2:usage, inventory or policy error; no node was contacted",
             "3:a cluster could not be read, or the output is incomplete"
         },
         footer = {

@@ -1,5 +1,6 @@
 package holdfast.cli.console;
 
+import holdfast.text.Reasons;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -97,7 +98,7 @@ public record OutputFile(String option, Path file) {
             throw new UsageError(
                     "%s: %s was created by another process; use --force to overwrite it".formatted(option, file));
         } catch (IOException e) {
-            throw new UsageError("%s: cannot write %s: %s".formatted(option, file, e));
+            throw new UsageError("%s: cannot write %s: %s".formatted(option, file, Reasons.of(e)));
         }
     }
 

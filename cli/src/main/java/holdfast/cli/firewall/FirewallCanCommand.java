@@ -127,12 +127,12 @@ public final class FirewallCanCommand implements Callable<Integer> {
     private FirewallPoll.Question question() {
         Matcher wanted = PORT.matcher(port);
         if (!wanted.matches() || Integer.parseInt(wanted.group(1)) > 65_535) {
-            throw new UsageError("'%s' is not a valid port, such as 8006 or 161/udp".formatted(port));
+            throw new UsageError("'%s' is not a valid port; use a value such as 8006 or 161/udp".formatted(port));
         }
         return new FirewallPoll.Question(
                 Cidr.address(address)
                         .orElseThrow(() -> new UsageError(
-                                "'%s' is not a valid IP address, such as 203.0.113.9; host names are not resolved because firewall rules match addresses"
+                                "'%s' is not a valid IP address (example: 203.0.113.9); host names are not resolved because firewall rules match addresses"
                                         .formatted(address))),
                 "udp".equals(wanted.group(2)) ? Transport.UDP : Transport.TCP,
                 Integer.parseInt(wanted.group(1)));

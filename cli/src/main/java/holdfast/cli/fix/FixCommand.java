@@ -190,7 +190,7 @@ public final class FixCommand implements Callable<Integer> {
         try {
             RecordedRun run = environment.runs().read(wanted);
             if (run.started().check() || !run.started().command().equals("fix")) {
-                throw new UsageError("--resume: run %s is a dry run or not a fix".formatted(run.id()));
+                throw new UsageError("--resume: run %s is a dry run or is not a fix run".formatted(run.id()));
             }
             List<String> left = InventoryOptions.left(run);
             if (left.isEmpty()) {

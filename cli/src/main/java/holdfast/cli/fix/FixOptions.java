@@ -48,7 +48,7 @@ final class FixOptions {
             names = "--confirm-timeout",
             paramLabel = "SECONDS",
             description =
-                    "Roll back a change that is not verified within this time, 15 to 3600 (default: ${DEFAULT-VALUE})")
+                    "Roll back a change that is not verified within this many seconds, 15 to 3600 (default: ${DEFAULT-VALUE})")
     int confirmTimeout = 60;
 
     @Option(

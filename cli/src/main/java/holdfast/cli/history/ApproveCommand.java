@@ -74,7 +74,7 @@ public final class ApproveCommand implements Callable<Integer> {
             Run run = archive.runs().run(wanted);
             if (!run.command().equals("scan")) {
                 throw new UsageError(
-                        "run %s was created by '%s'; only a scan can be approved, because it records the state of everything selected"
+                        "run %s was created by '%s'; only a scan can be approved, because only a scan records the state of all selected nodes"
                                 .formatted(run.id(), Clean.line(run.command(), 20)));
             }
             archive.store().approve(run.id(), name, why, environment.now());

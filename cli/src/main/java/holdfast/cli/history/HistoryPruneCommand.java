@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "prune",
         description = {
-            "Remove old runs, and data that only they use, from the history.",
+            "Remove old runs and their data from the history.",
             "Approved runs, the latest run of each series, and the journals needed for undo are always retained."
         },
         mixinStandardHelpOptions = true,

@@ -22,6 +22,7 @@ import holdfast.session.Sessions;
 import holdfast.text.Clean;
 import holdfast.text.Names;
 import holdfast.text.Plural;
+import holdfast.text.Reasons;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -308,7 +309,7 @@ final class DiscoverCommand implements Callable<Integer> {
             }
             return "added to %s: %s".formatted(file, Plural.count(added.size(), "key"));
         } catch (IOException e) {
-            throw new UsageError("--known-hosts: cannot read %s: %s".formatted(file, e));
+            throw new UsageError("--known-hosts: cannot read %s: %s".formatted(file, Reasons.of(e)));
         }
     }
 }

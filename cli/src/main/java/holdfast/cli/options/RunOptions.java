@@ -12,6 +12,7 @@ import holdfast.problem.Problems;
 import holdfast.report.ReportFormat;
 import holdfast.report.Reported;
 import holdfast.result.Run;
+import holdfast.text.Reasons;
 import holdfast.text.Shell;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
@@ -104,8 +105,8 @@ public final class RunOptions {
     /** Validates the options before any node is contacted. */
     public void validate() {
         if (series != null && !series.matches("[A-Za-z0-9][A-Za-z0-9._/-]{0,99}")) {
-            throw new UsageError(
-                    "--series must contain only letters, digits, dots, dashes and slashes, not '%s'".formatted(series));
+            throw new UsageError("--series must contain only letters, digits, dots, hyphens and slashes, not '%s'"
+                    .formatted(series));
         }
     }
 
@@ -281,7 +282,7 @@ public final class RunOptions {
                         java.nio.file.StandardCopyOption.REPLACE_EXISTING,
                         java.nio.file.StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException | UncheckedIOException e) {
-                throw new UsageError("failed to write report %s: %s".formatted(report.file(), e));
+                throw new UsageError("failed to write report %s: %s".formatted(report.file(), Reasons.of(e)));
             }
         }
     }

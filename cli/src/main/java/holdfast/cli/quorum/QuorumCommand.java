@@ -77,7 +77,7 @@ public final class QuorumCommand implements Callable<Integer> {
     @Option(
             names = "--guests",
             description =
-                    "With --without: also NO-GO if memory, disks, bridges or HA rules prevent their guests from running elsewhere")
+                    "With --without, also report NO-GO if memory, disks, bridges or HA rules prevent those nodes' guests from running elsewhere")
     private boolean guests;
 
     @Option(names = "--plan", description = "Show an order for taking down all members one at a time")
@@ -86,7 +86,7 @@ public final class QuorumCommand implements Callable<Integer> {
     @Option(
             names = "--all-present",
             description =
-                    "Also NO-GO while any other member is down, shutting down or booting; use for rolling maintenance")
+                    "Also report NO-GO while any other member is down, shutting down or booting; use for rolling maintenance")
     private boolean allPresent;
 
     @Option(

@@ -208,7 +208,8 @@ final class QuorumView {
     }
 
     private void plan(Order order) {
-        out.println(indent() + "plan: one node at a time; wait for it to rejoin and for GO before the next");
+        out.println(indent()
+                + "plan: take down one node at a time; wait until it rejoins and the result is GO before continuing");
         int width = order.steps().stream()
                 .mapToInt(step -> clean(step.name()).length())
                 .max()

@@ -49,8 +49,9 @@ public final class ShardOptions {
             throw new UsageError("--round requires --shard I/N");
         }
         if (round != null && !round.matches("[A-Za-z0-9][A-Za-z0-9._:/-]{0,99}")) {
-            throw new UsageError("--round must contain only letters, digits, dots, dashes, colons and slashes, not '%s'"
-                    .formatted(round));
+            throw new UsageError(
+                    "--round must contain only letters, digits, dots, hyphens, colons and slashes, not '%s'"
+                            .formatted(round));
         }
     }
 

@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.text.Reasons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -44,7 +45,7 @@ record FilePermissionCheck(String who, int user, Set<Integer> groups) {
                                     "%s is not readable by %s; check its owner and permissions".formatted(file, who))
                             : Optional.empty());
         } catch (IOException e) {
-            return Optional.of("cannot access %s: %s".formatted(file, e));
+            return Optional.of("cannot access %s: %s".formatted(file, Reasons.of(e)));
         }
     }
 
@@ -60,7 +61,7 @@ record FilePermissionCheck(String who, int user, Set<Integer> groups) {
                             ? Optional.of("%s cannot write to the directory %s".formatted(who, directory))
                             : Optional.empty());
         } catch (IOException e) {
-            return Optional.of("cannot access %s: %s".formatted(directory, e));
+            return Optional.of("cannot access %s: %s".formatted(directory, Reasons.of(e)));
         }
     }
 

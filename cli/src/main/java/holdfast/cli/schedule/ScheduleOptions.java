@@ -7,6 +7,7 @@ import holdfast.cli.options.Time;
 import holdfast.schedule.Schedule;
 import holdfast.schedule.TimerSpec;
 import holdfast.schedule.Units;
+import holdfast.text.Reasons;
 import holdfast.text.UnitArgument;
 import holdfast.text.UserName;
 import java.io.IOException;
@@ -333,7 +334,7 @@ final class ScheduleOptions {
                     .limit(3)
                     .forEach(troubles::add);
         } catch (IOException | java.io.UncheckedIOException e) {
-            troubles.add("cannot list %s: %s".formatted(file, e.getMessage()));
+            troubles.add("cannot list %s: %s".formatted(file, Reasons.of(e)));
         }
     }
 

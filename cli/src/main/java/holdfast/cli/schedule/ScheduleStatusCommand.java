@@ -160,7 +160,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
             case "0" -> result.equals("success") ? "passed (exit code 0)" : "failed: " + result;
             case "1" -> "completed with findings (exit code 1)";
             case "2" -> "failed: invalid arguments or files (exit code 2)";
-            case "3" -> "failed: unknown results, or storing or notifying failed (exit code 3)";
+            case "3" -> "failed: unknown results, or the run could not be stored or a notification sent (exit code 3)";
             default -> "failed: %s, exit code %s".formatted(result, code);
         };
     }

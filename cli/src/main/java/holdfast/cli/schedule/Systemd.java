@@ -5,6 +5,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.process.Subprocess;
 import holdfast.schedule.Schedule;
 import holdfast.text.Clean;
+import holdfast.text.Reasons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -161,7 +162,7 @@ record Systemd(boolean user, Path units) {
                     .sorted()
                     .toList();
         } catch (IOException e) {
-            throw new UsageError("cannot list %s: %s".formatted(units, e.getMessage()));
+            throw new UsageError("cannot list %s: %s".formatted(units, Reasons.of(e)));
         }
     }
 

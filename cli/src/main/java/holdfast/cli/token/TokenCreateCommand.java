@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         name = "create",
         description = {
             "Create an API token with privilege separation and an expiry date.",
-            "Assigns the roles, verifies with real API requests that the token authenticates and that a request beyond its permissions is denied, and delivers the secret once. If any step fails, the token is removed again."
+            "Assigns the roles, verifies with real API requests that the token authenticates and that a request beyond its permissions is denied, and delivers the secret once. If any step fails, the token is removed."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,

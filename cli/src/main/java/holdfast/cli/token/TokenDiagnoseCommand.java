@@ -15,6 +15,7 @@ import holdfast.poll.AccessPoll;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.report.TokenReport;
+import holdfast.text.Reasons;
 import holdfast.token.ApiCall;
 import holdfast.token.Diagnosis;
 import holdfast.token.TokenException;
@@ -48,7 +49,7 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {
             "0:no problem found",
             "1:a problem was found",
-            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "2:usage, inventory or policy error; no node was contacted",
             "3:the result of a step is unknown"
         },
         footer = {
@@ -168,7 +169,7 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
             }
             return Secret.of(secret.toCharArray());
         } catch (IOException e) {
-            throw new UsageError("--secret-from: cannot read %s: %s".formatted(from, e.getMessage()));
+            throw new UsageError("--secret-from: cannot read %s: %s".formatted(from, Reasons.of(e)));
         }
     }
 }

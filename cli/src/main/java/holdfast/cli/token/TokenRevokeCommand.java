@@ -67,7 +67,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
             names = "--watch",
             paramLabel = "TIME",
             description =
-                    "Time to watch the access log afterwards, such as 30s or 10m; 0 disables watching (default: 15s)",
+                    "Time to watch the access log afterward, such as 30s or 10m; 0 disables watching (default: 15s)",
             converter = Time.OfWaiting.class)
     private Duration watch = Duration.ofSeconds(15);
 

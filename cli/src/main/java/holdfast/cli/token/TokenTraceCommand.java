@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:success",
-            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "2:usage, inventory or policy error; no node was contacted",
             "3:the log of a node could not be read"
         },
         footer = {

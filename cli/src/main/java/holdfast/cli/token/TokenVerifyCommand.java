@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {
             "0:authenticated, and denied where expected",
             "1:not authenticated, or allowed without the required privilege",
-            "2:usage error in the command line, inventory or policy; no node was contacted",
+            "2:usage, inventory or policy error; no node was contacted",
             "3:a member did not respond"
         },
         footer = {

@@ -108,7 +108,9 @@ class RealQuorumTest {
         try (RealCluster five = RealCluster.start(5, Release.BOOKWORM)) {
             cluster = five;
             assertThat(says(0, "--plan"))
-                    .contains("GO lab 5 of 5 votes present, 3 needed, 2 votes to spare", "plan: one node at a time")
+                    .contains(
+                            "GO lab 5 of 5 votes present, 3 needed, 2 votes to spare",
+                            "plan: take down one node at a time")
                     .doesNotContain("not possible", "!");
             comesTrue(true, "pve4", "pve5");
 

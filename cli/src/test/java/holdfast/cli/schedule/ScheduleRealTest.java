@@ -161,7 +161,9 @@ final class ScheduleRealTest {
         assertThat(node.exec("systemctl start holdfast-nightly.service").exit()).isNotZero();
         assertThat(property("holdfast-nightly.service", "ExecMainStatus")).isEqualTo("3");
         Ran failed = holdfast("schedule status");
-        assertThat(failed.out()).contains("failed: unknown results, or storing or notifying failed (exit code 3)");
+        assertThat(failed.out())
+                .contains(
+                        "failed: unknown results, or the run could not be stored or a notification sent (exit code 3)");
         assertThat(failed.exit()).isEqualTo(1);
         node.sh("sed -i 's/ansible_host: [0-9.]*, ansible_port: 9/ansible_host: " + node.address()
                 + "/' /etc/holdfast/fleet.yml");

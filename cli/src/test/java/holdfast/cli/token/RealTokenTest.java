@@ -224,7 +224,7 @@ final class RealTokenTest extends OwnState {
         assertThat(says(4, create("rev@pve!lost", "--secret-command", "cat >/dev/null; exit 1")))
                 .contains(
                         "--secret-command exited with status 1",
-                        "token rev@pve!lost was not created or has been removed again");
+                        "token rev@pve!lost was not created or has been removed");
         assertThat(users()).isEqualTo(usersBefore);
         assertThat(secrets()).isEqualTo(secretsBefore);
 
@@ -246,8 +246,7 @@ final class RealTokenTest extends OwnState {
                                 "rev@pve!lost",
                                 "--secret-file",
                                 away.resolve("lost.secret").toString())))
-                .contains(
-                        "failed to deliver the secret", "token rev@pve!lost was not created or has been removed again");
+                .contains("failed to deliver the secret", "token rev@pve!lost was not created or has been removed");
         thief.join();
         assertThat(users()).isEqualTo(usersBefore);
         assertThat(secrets()).isEqualTo(secretsBefore);

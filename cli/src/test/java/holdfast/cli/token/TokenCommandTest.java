@@ -171,10 +171,10 @@ final class TokenCommandTest extends OwnState {
             assertThat(says(cluster, 4, TokenNodes.create(ID + "2", "--secret-command", "cat >/dev/null; exit 3")))
                     .contains(
                             "failed to deliver the secret: --secret-command exited with status 3",
-                            "token %s2 was not created or has been removed again".formatted(ID));
+                            "token %s2 was not created or has been removed".formatted(ID));
             assertThat(records(cluster)).isEqualTo(before);
             assertThat(says(cluster, 4, TokenNodes.create(ID + "2", "--secret-file", file("x".repeat(300)))))
-                    .contains("failed to deliver the secret", "was not created or has been removed again");
+                    .contains("failed to deliver the secret", "was not created or has been removed");
             assertThat(records(cluster)).isEqualTo(before);
         }
     }
@@ -201,7 +201,7 @@ final class TokenCommandTest extends OwnState {
                                     "\ncase \"\\$*\" in *'token add'*) echo '{\"value\":\"%s\"}'; exit 7;; esac\n"
                                             .formatted(leaked)));
             assertThat(says(cluster, 4, TokenNodes.create(ID, "--secret-file", file("one"))))
-                    .contains("user token add", "(secret redacted)", "was not created or has been removed again")
+                    .contains("user token add", "(secret redacted)", "was not created or has been removed")
                     .doesNotContain(leaked);
             try (Stream<Path> own = Files.walk(directory);
                     Stream<Path> state = Files.walk(Program.of(cluster).state())) {

@@ -47,7 +47,7 @@ final class Dialer {
             if (usable.isEmpty()) {
                 throw new NodeException(
                         Phase.RESOLVE,
-                        "hostname %s%s has no %saddress, which AddressFamily requires",
+                        "host %s%s has no %saddress, which AddressFamily requires",
                         host.host(),
                         alias,
                         host.from().family().label());

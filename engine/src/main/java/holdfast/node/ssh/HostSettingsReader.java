@@ -69,7 +69,7 @@ final class HostSettingsReader {
 
     HostSettings read() throws SshConfigException {
         if (host.isEmpty() || host.startsWith("-") || host.chars().anyMatch(c -> c <= ' ' || c == 127)) {
-            throw new SshConfigException("'%s' is not a valid hostname".formatted(host));
+            throw new SshConfigException("'%s' is not a valid host name".formatted(host));
         }
         tellWhatIsMissed();
         boolean configured = !values.identities().isEmpty();

@@ -1,5 +1,6 @@
 package holdfast.node.ssh;
 
+import holdfast.text.Reasons;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -165,7 +166,7 @@ final class KeyFile {
         } catch (AccessDeniedException e) {
             throw new Unusable("cannot read private key %s: permission denied".formatted(path));
         } catch (IOException e) {
-            throw new Unusable("cannot read private key %s: %s".formatted(path, e));
+            throw new Unusable("cannot read private key %s: %s".formatted(path, Reasons.of(e)));
         }
     }
 

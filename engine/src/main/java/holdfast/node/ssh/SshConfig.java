@@ -38,7 +38,7 @@ final class SshConfig {
      */
     HostSettings resolve(Destination destination) throws SshConfigException, InterruptedException {
         if (!HOST.matcher(destination.host()).matches()) {
-            throw new SshConfigException("'%s' is not a valid hostname".formatted(Clean.line(destination.host(), 80)));
+            throw new SshConfigException("'%s' is not a valid host name".formatted(Clean.line(destination.host(), 80)));
         }
         SshConfigValues values = new SshConfigValues();
         String place = "the inventory";

@@ -3,6 +3,7 @@ package holdfast.node.ssh;
 import holdfast.node.Presented;
 import holdfast.text.Clean;
 import holdfast.text.Glob;
+import holdfast.text.Reasons;
 import holdfast.text.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -142,7 +143,8 @@ final class Trust {
             try {
                 file(file).add(name, Blobs.typeOf(blob), blob, host.hashKnownHosts());
             } catch (IOException e) {
-                throw new Distrust("failed to add the host key of %s to %s: %s".formatted(host.alias(), file, e));
+                throw new Distrust(
+                        "failed to add the host key of %s to %s: %s".formatted(host.alias(), file, Reasons.of(e)));
             }
         } finally {
             adding.unlock();
@@ -266,8 +268,8 @@ final class Trust {
             try {
                 known = RevokedKeys.read(path);
             } catch (IOException e) {
-                throw new Distrust(
-                        "cannot read RevokedHostKeys file %s, so all host keys are rejected: %s".formatted(path, e));
+                throw new Distrust("cannot read RevokedHostKeys file %s, so all host keys are rejected: %s"
+                        .formatted(path, Reasons.of(e)));
             }
             revoked.put(path, known);
         }
@@ -285,7 +287,7 @@ final class Trust {
                     files.put(path, known);
                 }
             } catch (IOException e) {
-                throw new Distrust("cannot read %s: %s".formatted(path, e));
+                throw new Distrust("cannot read %s: %s".formatted(path, Reasons.of(e)));
             } finally {
                 adding.unlock();
             }

@@ -293,7 +293,7 @@ class SshConfigTest {
         write("config", "Match exec \"true %n %r\"\n User matched\n");
         SshConfigs configs = configs();
         for (String bad : List.of("$(touch " + proof + ")", "a;touch " + proof, "a`id`", "-oProxyCommand=x", "a\nb")) {
-            assertThatThrownBy(() -> configs.resolve(target(bad))).hasMessageEndingWith("is not a valid hostname");
+            assertThatThrownBy(() -> configs.resolve(target(bad))).hasMessageEndingWith("is not a valid host name");
         }
         for (String bad : List.of("a;touch " + proof, "a|b", "-l", "a -b", "a\\")) {
             assertThatThrownBy(() -> configs.resolve(target("a", OptionalInt.empty(), Optional.of(bad))))
