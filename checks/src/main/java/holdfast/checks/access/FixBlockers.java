@@ -39,7 +39,7 @@ final class FixBlockers {
             why.add("and " + Plural.count(reasons.size() - SHOWN, "more similar reason"));
         }
         List<String> instead = new ArrayList<>(steps.stream().limit(STEPS).toList());
-        instead.add("then scan again to fix the rest");
+        instead.add("then run the fix again");
         return Mending.refused(String.join("; ", why), instead.toArray(String[]::new));
     }
 }
